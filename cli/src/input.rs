@@ -9,7 +9,7 @@ use jiff::SignedDuration;
 use quorate::Micros;
 use quorate_recordings::{Encoding, decoded};
 use quorate_sim::exercise::{Answer, AnswerError};
-use quorate_sim::measure::{Cluster, Source};
+use quorate_sim::measure::Saved;
 use quorate_sim::{Scenario, presets};
 
 use crate::failure::Failure;
@@ -146,9 +146,8 @@ pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
     Ok(Scenario { goal, ..scenario })
 }
 
-/// Like [`scenario`], and also returns the goal, the moment of a link, and the description from which Measure built
-/// the file.
-pub(crate) fn described_scenario(name: &str) -> Result<(Answer, Option<Cluster>), Failure> {
+/// Like [`scenario`], and also returns the goal, the moment of a link, and what Measure has saved in the file.
+pub(crate) fn described_scenario(name: &str) -> Result<(Answer, Option<Saved>), Failure> {
     if let Some(preset) = presets::find(name) {
         return Ok((preset.scenario.into(), None));
     }
@@ -167,10 +166,12 @@ pub(crate) fn described_scenario(name: &str) -> Result<(Answer, Option<Cluster>)
             "note: the laboratory saved this file with an injected bug, which this run leaves out"
         );
     }
-    Ok(match Source::parse(&text) {
-        Ok(Source::Cluster(cluster)) => (answer, Some(cluster)),
-        _ => (answer, None),
-    })
+    let saved = Scenario::parse(&text).is_ok().then(|| Saved::parse(&text));
+    let saved = saved.transpose();
+    Ok((
+        answer,
+        saved.map_err(|error| Failure::Scenario(name.into(), error))?,
+    ))
 }
 
 /// Reads an exercise or an answer to one: a link, or a file with a link or a scenario.

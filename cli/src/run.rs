@@ -79,15 +79,16 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
     if let Some(exercise) = &arguments.exercise {
         return grade_answers(exercise, arguments);
     }
-    let (answer, described) = input::described_scenario(&arguments.scenario)?;
+    let (answer, saved) = input::described_scenario(&arguments.scenario)?;
     let (scenario, load) = with_load(answer.scenario.clone(), arguments)?;
     let trace = load.as_ref().map(|load| &load.trace);
     let until = arguments.until.map(|Span(until)| until);
     let question = Question::new(
         &arguments.question,
         &arguments.scenario,
-        (scenario, described),
+        (scenario, saved),
         until,
+        arguments.seed.is_some() && arguments.seeds.is_none(),
     )?;
     let seeds = arguments.seeds.or(question.default_seeds());
     if answer.scenario.goal.is_some() && (seeds.is_some() || question.subject.is_some()) {

@@ -94,6 +94,13 @@ impl Limit {
             } else {
                 format!(" with {}", label(row))
             };
+            // A limit that cannot be judged must not pass.
+            let (count, needed) = (row.count(*measure), percent.map_or(1, seeds_for));
+            if count < needed && count < row.runs().len() {
+                return Some(format!(
+                    "{title}{place}: only {count} runs had a failover, and this percentile needs {needed}; raise --seeds"
+                ));
+            }
             if let Some(value) = value.filter(|value| value > most) {
                 let [value, most] = [value, *most].map(|value| measure.format(value));
                 return Some(format!("{title}{place}: {value}, above {most}"));

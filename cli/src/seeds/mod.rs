@@ -33,7 +33,7 @@ use limit::Limit;
 
 /// A question, and the seeds to run it with.
 pub(crate) struct Sweep<'a> {
-    pub(crate) question: Question<'a>,
+    pub(crate) question: Question,
     pub(crate) trace: Option<&'a Arc<Trace>>,
     pub(crate) seeds: RangeInclusive<u64>,
 }

@@ -6,19 +6,19 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use quorate::Micros;
-use quorate_sim::measure::{self, Change, Cluster, Prepared, Row, Source, Subject};
+use quorate_sim::measure::{self, Change, Cluster, Prepared, Row, Saved, Setup, Source, Subject};
 use quorate_sim::seeds::Summary;
 use quorate_sim::{Scenario, TimedAction};
 use quorate_traces::LoadSpec;
 
-use super::{Case, Limit};
+use super::{Case, Limit, table};
 use crate::failure::Failure;
 
 /// The most combinations of swept values.
 const MAX_CASES: usize = 100;
 
 /// What to measure, and for which settings.
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct QuestionArguments {
     /// Measure this subject, and add its fault if the scenario lacks it
     /// [default: that of a built-in question, or of the swept setting]
@@ -56,9 +56,55 @@ fn subjects() -> impl TypedValueParser<Value = Subject> {
     names.map(|name| Subject::named(&name).expect("the parser accepts only these names"))
 }
 
+impl QuestionArguments {
+    /// Adds the settings of a saved comparison, so that the options override them. Returns the added options.
+    fn add_saved(
+        &mut self,
+        setup: Setup,
+        subject: Option<Subject>,
+        is_one_run: bool,
+    ) -> Vec<String> {
+        let Setup {
+            mut fixed,
+            compared,
+            ..
+        } = setup;
+        let is_same_subject = subject == Some(setup.subject);
+        let is_set = self
+            .set
+            .iter()
+            .any(|change| change.path == compared[0].path);
+        let mut added = Vec::new();
+        if is_same_subject && !is_one_run && !is_set && self.sweep.is_empty() {
+            let values: Vec<&str> = compared.iter().map(|change| &*change.value).collect();
+            added.push(format!("--sweep {}={}", compared[0].path, values.join(",")));
+            self.sweep.push(Swept(compared));
+        } else if compared.len() == 1 {
+            fixed.extend(compared);
+        }
+        // Another question has other actions.
+        fixed.retain(|change| is_same_subject || !change.path.starts_with("/actions/"));
+        let is_given = |change: &Change| {
+            let swept = self.sweep.iter().map(|Swept(values)| &values[0]);
+            self.set
+                .iter()
+                .chain(swept)
+                .any(|it| it.path == change.path)
+        };
+        fixed.retain(|change| !is_given(change));
+        added.splice(..0, fixed.iter().map(|change| format!("--set {change}")));
+        self.set.splice(..0, fixed);
+        added
+    }
+}
+
 /// A scenario, and what the options ask about it.
-pub(crate) struct Question<'a> {
-    arguments: &'a QuestionArguments,
+pub(crate) struct Question {
+    arguments: QuestionArguments,
+    /// The options that the file's saved comparison has added.
+    from_file: Vec<String>,
+    /// The number of seeds of that comparison, if it applies.
+    saved_seeds: Option<u64>,
     pub(crate) subject: Option<Subject>,
     /// Whether only options that the command for one run leaves out determine the subject.
     is_inferred: bool,
@@ -67,14 +113,15 @@ pub(crate) struct Question<'a> {
     until: Option<Micros>,
 }
 
-impl<'a> Question<'a> {
-    /// Chooses the subject for the scenario `own`, which the command line calls `name`. `described` is the
-    /// description that its file was built from.
+impl Question {
+    /// Chooses the subject for the scenario `own`, which the command line calls `name`. `saved` is what Measure has
+    /// saved in its file. With `is_one_run`, that adds no further runs.
     pub(crate) fn new(
-        arguments: &'a QuestionArguments,
+        arguments: &QuestionArguments,
         name: &str,
-        (own, described): (Scenario, Option<Cluster>),
+        (own, saved): (Scenario, Option<Saved>),
         until: Option<Micros>,
+        is_one_run: bool,
     ) -> Result<Self, Failure> {
         let has_trace = matches!(own.load, LoadSpec::Trace(_));
         let built_in = Subject::of_slug(name);
@@ -92,20 +139,45 @@ impl<'a> Question<'a> {
             .find_map(|limit| Limit::subject(limit));
         let of_sweep =
             (arguments.sweep.first()).map(|Swept(values)| Subject::of_setting(&values[0].path));
-        let subject = stated.or(of_limit).or(of_sweep);
+        let (source, setup) = match (saved, &arguments.cluster) {
+            _ if has_trace => (own.clone().into(), None),
+            (_, Some(cluster)) => (Source::Cluster(cluster.clone()), None),
+            (
+                Some(Saved {
+                    source: source @ Source::Cluster(_),
+                    setup,
+                }),
+                None,
+            ) => (source, setup),
+            (saved, None) if built_in.is_none() || built_in != stated => {
+                (own.clone().into(), saved.and_then(|it| it.setup))
+            }
+            (_, None) => (Source::BuiltIn, None),
+        };
+        let of_file = setup.as_ref().map(|setup| setup.subject);
+        // A swept setting selects another subject only if the saved one does not compare it.
+        let fits_sweep = |subject: &Subject| {
+            let (subject, source) = (*subject, source.clone());
+            let knobs = measure::Question { subject, source }.knobs();
+            let swept = arguments.sweep.first();
+            swept.is_none_or(|Swept(values)| knobs.iter().any(|knob| knob.path == values[0].path))
+        };
+        let subject = stated
+            .or(of_limit)
+            .or(of_file.filter(fits_sweep))
+            .or(of_sweep);
         if subject.is_none() && (arguments.csv.is_some() || !arguments.limit.is_empty()) {
             let names = Subject::ALL.map(Subject::name).join(", ");
             let what =
                 format!("--csv and --limit need a subject; add --measure with one of {names}");
             return Err(Failure::Options(what));
         }
-        let source = match arguments.cluster.clone().or(described) {
-            _ if has_trace => own.clone().into(),
-            Some(cluster) => Source::Cluster(cluster),
-            None if built_in.is_some() && built_in == subject => Source::BuiltIn,
-            None => own.clone().into(),
-        };
+        let mut arguments = arguments.clone();
+        let saved_seeds = setup.as_ref().map(|setup| setup.seeds);
         Ok(Self {
+            from_file: setup
+                .map_or_default(|setup| arguments.add_saved(setup, subject, is_one_run)),
+            saved_seeds: saved_seeds.filter(|_| subject == of_file && !is_one_run),
             arguments,
             subject,
             is_inferred: subject != stated,
@@ -115,17 +187,21 @@ impl<'a> Question<'a> {
         })
     }
 
-    /// Returns the number of seeds if an option needs many runs.
+    /// Returns the number of seeds if an option or a saved comparison needs many runs.
     pub(crate) fn default_seeds(&self) -> Option<NonZero<u64>> {
         let QuestionArguments {
             sweep, limit, csv, ..
-        } = self.arguments;
+        } = &self.arguments;
         let needs_many = !sweep.is_empty() || !limit.is_empty() || csv.is_some();
-        NonZero::new(self.asked().filter(|_| needs_many)?.seeds())
+        let usual = self.asked().filter(|_| needs_many).map(|it| it.seeds());
+        NonZero::new(self.saved_seeds.or(usual)?)
     }
 
     /// Returns the scenario of a single run. `--until` ends it at exactly that time.
     pub(crate) fn single_run(&self, seed: Option<u64>) -> Result<Scenario, Failure> {
+        if !self.from_file.is_empty() {
+            eprintln!("note: the file adds {}", self.from_file.join(" "));
+        }
         let mut scenario = self.prepare(&self.arguments.set)?.scenario;
         scenario.seed = seed.unwrap_or(scenario.seed);
         let mut scenario = scenario.with_jitter_drawn();
@@ -256,6 +332,7 @@ impl<'a> Question<'a> {
     pub(super) fn print(&self, first: &Case) {
         let Some(subject) = self.subject else { return };
         println!("question      {}", subject.question());
+        table::print_paragraph("from the file", &self.from_file);
         if let Source::Scenario(own) = &self.source {
             let actions = first.prepared.scenario.actions.iter().enumerate();
             for (index, TimedAction { at, action }) in actions.skip(own.actions.len()) {

@@ -1,6 +1,6 @@
 //! Prints a row of measurements for each value of a setting, with the commands that repeat the worst runs.
 
-use quorate_sim::measure::{Change, Outcome, Row, Verdict, highest_percentile};
+use quorate_sim::measure::{Change, Outcome, Row, Verdict, shared_percentile};
 use serde_json::{Value, json};
 
 use super::Case;
@@ -9,8 +9,7 @@ use crate::output::count;
 /// Prints the table, the verdict, and each row's worst run. `cases` and `rows` are in the same order.
 pub(super) fn print(cases: &[Case], rows: &[Row], verdict: &Verdict) {
     let measure = rows[0].subject().measures()[0];
-    let seeds = rows.iter().map(|row| row.runs().len()).min().unwrap_or(0);
-    let percent = highest_percentile(seeds);
+    let percent = shared_percentile(rows);
     let mut lines = vec![headings(&rows[0], percent)];
     lines.extend(rows.iter().map(|row| cells(row, percent, rows.len())));
     println!("\n{}", aligned(&lines, rows[0].changes().len()));

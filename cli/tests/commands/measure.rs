@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use quorate::Micros;
+use quorate::{Micros, Random};
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Change, Question, Source, Subject, run};
+use quorate_sim::measure::{Change, Question, Saved, Setup, Source, Subject, run};
 
 use crate::common::{file, json, quorate, refusal};
 
@@ -117,17 +117,153 @@ fn a_limit_fails_if_a_run_never_recovers_unless_its_statistic_allows_for_that() 
     }
 }
 
+/// Draws a comparison on a described cluster or on a scenario, with two values and a few other settings.
+fn generated(random: &mut Random) -> (Source, Setup) {
+    let name = ["São Paulo", "Côte d'Ivoire", "1e3", "a..b $HOME", "東京"][random.index(5)];
+    let fault = ["leader", "node", "kill", "pause"][random.index(4)];
+    let (ping, bytes) = (random.below(80), 8 + random.below(50));
+    let text =
+        format!("{name}:2,b:1/ping:{ping}.5/elements:20/bytes:{bytes}/fault:{fault}/absence:5s");
+    let source = if random.chance(750) {
+        Source::Cluster(text.parse().unwrap())
+    } else {
+        Scenario::quiet("Mine", 3).into()
+    };
+    let subject = Subject::ALL[random.index(4)];
+    let question = Question { subject, source };
+    let mut knobs = question.knobs();
+    let mut draw = || {
+        let knob = knobs.swap_remove(random.index(knobs.len()));
+        let values = question.first_values(&knob);
+        [0, 1].map(|index| Change::new(knob.path, &values[index]))
+    };
+    let (compared, fixed) = (draw().into(), vec![draw()[1].clone(), draw()[1].clone()]);
+    (
+        question.source,
+        Setup {
+            subject,
+            fixed,
+            compared,
+            seeds: 2,
+        },
+    )
+}
+
+#[test]
+fn a_saved_file_and_a_copied_command_give_the_figures_of_the_simulator() {
+    for seed in 0..quorate_testing::scaled(100) {
+        let (source, setup) = generated(&mut Random::new(seed));
+        let path = file("generated.json", &Saved::to_json(&source, &setup).unwrap());
+        let Setup {
+            subject,
+            fixed,
+            compared,
+            seeds,
+        } = setup;
+        let question = Question { subject, source };
+        let command = question.command(Some(&path), &fixed, &compared, seeds) + " --json";
+        let arguments = shlex::split(&command).unwrap();
+        let copied = json(
+            &arguments[1..]
+                .iter()
+                .map(String::as_str)
+                .collect::<Vec<_>>(),
+        );
+        let saved = json(&["run", &path, "--json"]);
+        assert_eq!(saved["verdict"], copied["verdict"], "{command}");
+        for (row, change) in compared.into_iter().enumerate() {
+            let runs = &saved["rows"][row]["runs"];
+            assert_eq!(*runs, copied["rows"][row]["runs"], "{command}");
+            let prepared = question.prepare(&[&fixed[..], &[change]].concat()).unwrap();
+            let expected = run(
+                subject,
+                Scenario {
+                    seed: 2,
+                    ..prepared.scenario
+                },
+                None,
+            )
+            .unwrap();
+            let value = &runs[1]["values"][subject.measures()[0].name()];
+            assert_eq!(*value, serde_json::json!(expected.value()), "{command}");
+        }
+    }
+}
+
+#[test]
+fn options_override_a_saved_comparison_and_the_output_names_the_rest() {
+    let change = |text: &str| text.parse::<Change>().unwrap();
+    let setup = Setup {
+        subject: Subject::Elections,
+        fixed: vec![change("/network/loss_permille=5%")],
+        compared: vec![
+            change("/raft/election_timeout=1s"),
+            change("/raft/election_timeout=2s"),
+        ],
+        seeds: 2,
+    };
+    let path = file(
+        "overridden.json",
+        &Saved::to_json(&Source::Cluster("a:3".parse().unwrap()), &setup).unwrap(),
+    );
+    let printed = quorate(&["run", &path]).stdout;
+    assert!(
+        printed.contains("from the file --set /network/loss_permille=5%\n"),
+        "{printed}"
+    );
+    let own = words("--set /raft/election_timeout=3s --json");
+    let overridden = json(&[&["run", &path], &own[..]].concat());
+    let explicit = words("run failover --cluster a:3 --seeds 2 --set /network/loss_permille=5%");
+    assert_eq!(
+        overridden["rows"][0]["runs"],
+        json(&[explicit, own].concat())["rows"][0]["runs"]
+    );
+
+    let row = &json(&["run", &path, "--json"])["rows"][1];
+    let command = shlex::split(&format!("{} --json", row["command"].as_str().unwrap())).unwrap();
+    let worst = json(&command[1..].iter().map(String::as_str).collect::<Vec<_>>());
+    assert_eq!(
+        worst["values"]["failover_s"],
+        row["measures"]["failover_s"]["worst"]
+    );
+}
+
+#[test]
+fn a_percentile_of_too_few_failovers_is_not_shown_and_keeps_no_limit() {
+    // The crashed node leads in only some of the runs.
+    let mut scenario = Scenario::quiet("Mine", 5);
+    scenario.until = Micros::from_secs(4);
+    let crash = serde_json::json!([{ "at": 2_000_000, "do": "crash", "node": 2 }]);
+    scenario.actions = serde_json::from_value(crash).unwrap();
+    let path = file("one-node.json", &scenario.to_json());
+    let ran = quorate(&[
+        "run",
+        &path,
+        "--seeds",
+        "20",
+        "--limit",
+        "failover_s.p95=1h",
+    ]);
+    assert_eq!(ran.code, Some(1), "{ran:?}");
+    assert_eq!(ran.stdout.matches("p95").count(), 1, "{ran:?}");
+    assert!(
+        ran.stdout
+            .contains("this percentile needs 20; raise --seeds"),
+        "{ran:?}"
+    );
+}
+
 #[test]
 fn a_description_gives_the_same_rows_from_the_option_and_from_a_saved_file() {
     let text = "paris:2,oslo:1/ping:30/fault:kill";
-    let source = Source::Cluster(text.parse().unwrap());
-    let saved = Question {
+    let setup = Setup {
         subject: Subject::Merges,
-        source,
-    }
-    .to_json()
-    .unwrap();
-    let path = file("saved.json", &saved);
+        fixed: Vec::new(),
+        compared: Change::sweep("/sets/fanout=1,2").unwrap(),
+        seeds: 200,
+    };
+    let saved = Saved::to_json(&Source::Cluster(text.parse().unwrap()), &setup);
+    let path = file("saved.json", &saved.unwrap());
     let options = words("--seeds 2 --sweep /cluster/leader=paris,oslo --json");
     let described = json(&[&["run", "failover", "--cluster", text], &options[..]].concat());
     let from_file = json(&[&["run", &path], &options[..]].concat());

@@ -5,8 +5,7 @@ use quorate_traces::LoadSpec;
 
 use super::cluster::Fault;
 use super::measures::{grouped, real};
-use super::units::{NEVER, decimal, time};
-use super::verdict::listed;
+use super::units::{NEVER, decimal, listed, time};
 use super::{Change, Cluster, Field, Prepared, Subject, built_in, knobs, timing};
 use crate::scenario::{Region, Scenario};
 
@@ -104,6 +103,13 @@ const RAFT: &[Setting] = &[
 ];
 
 const SYNC: &[Setting] = &[
+    ("/workload/element_bytes", |scenario| {
+        match scenario.workload.element_bytes {
+            0 => "An element is a short name, of about 10 bytes or less. A UUID would have 36."
+                .into(),
+            bytes => format!("An element has {bytes} bytes."),
+        }
+    }),
     ("/sets/sync_interval", |Scenario { sets, .. }| {
         format!("The sync interval is {}.", time(sets.sync_interval))
     }),

@@ -12,7 +12,7 @@ use crate::scenario::{Scenario, ScenarioError};
 use crate::wire_struct;
 
 /// The most values of one swept setting.
-const MAX_VALUES: u64 = 100;
+pub(super) const MAX_VALUES: u64 = 100;
 
 /// A new value for one setting of a scenario. As text: `/raft/election_timeout=400ms`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -80,12 +80,11 @@ pub(super) fn command(
     }
     if let Some(first) = compared.first() {
         let values: Vec<&str> = compared.iter().map(|change| &*change.value).collect();
-        let is_plain = |value: &&str| !value.contains([',', '[']) && !value.contains("..");
-        let list = if values.iter().all(is_plain) {
-            values.join(",")
-        } else {
-            serde_json::Value::from(values).to_string()
-        };
+        // In a plain list, a name such as `1e3` or `a..b` would be read as a number or a range.
+        let mut list = values.join(",");
+        if Change::sweep(&format!("{}={list}", first.path)).as_deref() != Ok(compared) {
+            list = serde_json::Value::from(values).to_string();
+        }
         words.push(format!(
             "--sweep {}",
             quoted(&format!("{}={list}", first.path))
@@ -95,8 +94,8 @@ pub(super) fn command(
 }
 
 /// Quotes a word for a POSIX shell, unless it has only characters without a meaning there.
-fn quoted(word: &str) -> String {
-    let is_plain = |next: char| next.is_ascii_alphanumeric() || "/=,._-%".contains(next);
+pub(super) fn quoted(word: &str) -> String {
+    let is_plain = |next: char| next.is_ascii_alphanumeric() || "/=,._-%:".contains(next);
     if !word.is_empty() && word.chars().all(is_plain) {
         return word.into();
     }

@@ -4,6 +4,8 @@ use quorate_autoscale::Strategy;
 
 use super::Change;
 use super::cluster::Fault;
+use super::typed::{self, Refusal};
+use super::units::Quantity;
 use crate::scenario::ScenarioError;
 
 /// The longest value that a user can type, in characters.
@@ -75,8 +77,8 @@ impl Knob {
         }
     }
 
-    /// Turns what a user has typed, which may be an edited label such as `After 20 s`, into a value. It has none of the
-    /// characters that separate the parts of a link.
+    /// Turns what a user has typed, which may be an edited label such as `After 20 s`, into a value. A number may
+    /// have a decimal comma, or separators of thousands.
     ///
     /// # Errors
     ///
@@ -92,16 +94,16 @@ impl Knob {
         {
             return Ok((*word).into());
         }
-        let value = match *self {
-            LEADER_REGION => typed.replace(' ', "-"),
-            _ => (typed.to_ascii_lowercase().trim_start_matches("after ")).replace(' ', ""),
-        };
-        let title = self.title;
-        if value.contains(',') {
-            return Err(format!(
-                "{title}: type one value without a comma. For a fraction, use a point, as in 0.5."
-            ));
+        if *self == LEADER_REGION {
+            // The cluster knows its regions, and refuses any other name.
+            return Ok(typed.into());
         }
+        let title = self.title;
+        let value = match self.plain(typed.to_ascii_lowercase().trim_start_matches("after ")) {
+            Ok(value) => value,
+            Err(Refusal::Ambiguous(question)) => return Err(format!("{title}: {question}.")),
+            Err(Refusal::Invalid) => return Err(format!("{title}: type {}.", self.expected())),
+        };
         let is_allowed = |next: char| next.is_ascii_alphanumeric() || ".%/_-".contains(next);
         if !(1..=MAX_VALUE_LENGTH).contains(&value.len()) || !value.chars().all(is_allowed) {
             return Err(format!("{title}: type {}.", self.expected()));
@@ -139,7 +141,9 @@ impl Knob {
                 "the heartbeat interval must be at least 1 ms, and below the election timeout"
                     .into()
             }
-            "raft.election_timeout" => "it must be from 5 ms to an hour".into(),
+            "raft.election_timeout" => {
+                "it must be above the heartbeat interval, and at most an hour".into()
+            }
             "network.loss_permille"
             | "service.startup_cpu_permille"
             | "service.load_noise_permille" => "it must be at most 100%".into(),
@@ -156,6 +160,17 @@ impl Knob {
             _ => error.to_string(),
         };
         format!("{title}: “{label}” does not work: {reason}.")
+    }
+
+    /// Rewrites a typed number with a decimal point, and without separators. Also removes the spaces of any text.
+    fn plain(&self, text: &str) -> Result<String, Refusal> {
+        if text.starts_with(char::is_alphabetic) {
+            return Ok(text.replace(' ', ""));
+        }
+        let has_unit = Quantity::of(self.path).is_some();
+        typed::read(text, |text| {
+            (has_unit || !text.contains('.')).then(|| text.replace(' ', ""))
+        })
     }
 
     fn expected(&self) -> String {
@@ -197,6 +212,8 @@ impl Change {
             (FANOUT, _) => format!("{label} peer{plural} in each round"),
             (PRUNING, _) => format!("pruning {}", label.to_lowercase()),
             (REPLACEMENTS, _) => format!("replacements at {label}"),
+            (ELEMENT_BYTES, "0") => "short elements".into(),
+            (ELEMENT_BYTES, _) => format!("elements of {label} bytes"),
             (STRATEGY, _) => format!("the {label} strategy"),
             (FEWEST_NODES, _) => format!("at least {label} node{plural}"),
             (LEADER_REGION, _) => format!("the leader in {label}"),
@@ -255,6 +272,11 @@ const REPLACEMENTS: Knob = Knob::new(
     "/workload/replacements_per_second_milli",
     &["1/s", "2/s", "4/s"],
 );
+const ELEMENT_BYTES: Knob = Knob::new(
+    "Bytes in an element",
+    "/workload/element_bytes",
+    &["10", "36", "200"],
+);
 pub(super) const TIMEOUT: Knob = Knob::new(
     "Election timeout",
     "/raft/election_timeout",
@@ -310,6 +332,7 @@ pub(super) const MERGES: &[Knob] = &[
     FANOUT,
     LOSS,
     NODES,
+    ELEMENT_BYTES,
 ];
 
 pub(super) const TOMBSTONES: &[Knob] = &[
@@ -321,6 +344,7 @@ pub(super) const TOMBSTONES: &[Knob] = &[
         &["20s", "45s", "90s"],
     ),
     REPLACEMENTS,
+    ELEMENT_BYTES,
 ];
 
 pub(super) const ELECTIONS: &[Knob] = &[

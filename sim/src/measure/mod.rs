@@ -39,10 +39,12 @@ mod question;
 mod reasons;
 mod report;
 mod row;
+mod saved;
 mod subject;
 #[cfg(test)]
 mod tests;
 mod timing;
+mod typed;
 mod units;
 mod verdict;
 
@@ -63,7 +65,8 @@ pub use knobs::Knob;
 pub use measures::{Measure, Unit};
 pub use question::{Prepared, Question, Source};
 pub use report::Report;
-pub use row::{Row, highest_percentile, seeds_for};
+pub use row::{Row, highest_percentile, seeds_for, shared_percentile};
+pub use saved::{Saved, Setup};
 pub use subject::Subject;
 pub use verdict::{Outcome, Verdict};
 

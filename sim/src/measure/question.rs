@@ -1,12 +1,11 @@
 //! A question about a cluster, and the scenario that answers it for each value of a setting.
 
 use quorate_base::Micros;
-use serde_json::Value;
 
 use super::assumptions::{self, Origin};
 use super::knobs::{self, Knob};
 use super::{Change, Cluster, Subject, built_in, export, posing, timing};
-use crate::scenario::{CLUSTER, Scenario, ScenarioError};
+use crate::scenario::{Scenario, ScenarioError};
 
 /// Above this many events on all replicas together, a run takes so long that fewer seeds are the default.
 const MANY_EVENTS: u64 = 10_000;
@@ -39,28 +38,6 @@ pub struct Prepared {
     pub scenario: Scenario,
     /// A sentence for each fact that the answer depends on, and that the user did not set.
     pub assumptions: Vec<String>,
-}
-
-impl Source {
-    /// Reads a scenario file. One from [`Question::to_json`] gives its description, unless it was edited since.
-    ///
-    /// # Errors
-    ///
-    /// Fails as [`Scenario::parse`] does.
-    pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        let scenario = Scenario::parse(json)?;
-        let tree: Value = serde_json::from_str(json).unwrap_or_default();
-        let cluster = tree[CLUSTER].as_str().and_then(|text| text.parse().ok());
-        let is_unedited = |source: &Self| {
-            Subject::ALL.into_iter().any(|subject| {
-                let source = source.clone();
-                let prepared = Question { subject, source }.prepare(&[]);
-                prepared.is_ok_and(|prepared| prepared.scenario == scenario)
-            })
-        };
-        let described = cluster.map(Self::Cluster).filter(is_unedited);
-        Ok(described.unwrap_or_else(|| scenario.into()))
-    }
 }
 
 impl From<Scenario> for Source {
@@ -190,22 +167,12 @@ impl Question {
             matches!(self.source, Source::Scenario(_)).then(|| file.unwrap_or("cluster.json"));
         let command = export::command(self.subject, file, fixed, compared, seeds);
         match &self.source {
-            Source::Cluster(cluster) => format!("{command} --cluster {cluster}"),
+            Source::Cluster(cluster) => format!(
+                "{command} --cluster {}",
+                export::quoted(&cluster.to_string())
+            ),
             _ => command,
         }
-    }
-
-    /// Writes the question's scenario as a file. It includes a description, which [`Source::parse`] reads back.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the scenario cannot answer the question.
-    pub fn to_json(&self) -> Result<String, ScenarioError> {
-        let scenario = self.prepare(&[])?.scenario;
-        Ok(match &self.source {
-            Source::Cluster(cluster) => scenario.to_json_with(CLUSTER, &cluster.to_string()),
-            _ => scenario.to_json(),
-        })
     }
 }
 

@@ -3,7 +3,7 @@
 
 use quorate_base::{Micros, NodeId};
 
-use super::{Outcome, Row, Subject, Verdict, knobs, posing};
+use super::{Outcome, Row, Subject, Verdict, knobs, posing, units};
 use crate::scenario::Scenario;
 use crate::scenario::action::{Action, TimedAction};
 
@@ -28,7 +28,9 @@ impl Verdict {
             verdict.add_price_of_pruning(rows);
         }
         let stuck = (rows.iter().zip(scenarios)).filter(|(row, _)| row.unrecovered() > 0);
-        for sentence in stuck.filter_map(|(_, scenario)| lost_majority(scenario)) {
+        let reasons =
+            stuck.filter_map(|(row, it)| lost_majority(it).or_else(|| short_timeout(row, it)));
+        for sentence in reasons {
             if !verdict.headline.contains(&sentence) {
                 verdict.headline = format!("{} {sentence}", verdict.headline);
             }
@@ -84,6 +86,21 @@ fn delivers_every_edit(scenario: &Scenario) -> bool {
     scenario.network.loss_permille == 0
         && scenario.actions.is_empty()
         && scenario.sets.fanout >= scenario.fleet_bounds().1 - 1
+}
+
+/// Names a round trip that takes longer than the election timeout.
+fn short_timeout(row: &Row, scenario: &Scenario) -> Option<String> {
+    let network = &scenario.network;
+    // This takes the mean latency of the link, so it gives the ping time of a description.
+    let round_trip =
+        (scenario.longest_latency().times(2) + network.latency_min).since(network.latency_max);
+    (row.subject() == Subject::Elections && round_trip >= scenario.raft.election_timeout).then(|| {
+        format!(
+            "The longest round trip takes {}, so an election can time out before its votes arrive. Use an election \
+             timeout of several round trips.",
+            units::time(round_trip)
+        )
+    })
 }
 
 /// Names a region that goes silent for good, if the other voters are no majority.

@@ -51,13 +51,19 @@ impl Row {
         &self.runs
     }
 
-    /// Returns the lowest value that `percent` of the runs do not exceed, or `None` with fewer runs than [`seeds_for`]
-    /// requires.
+    /// Returns the lowest value that `percent` of the runs do not exceed, or `None` if fewer runs
+    /// [count](Self::count) than [`seeds_for`] requires.
     pub fn percentile(&self, measure: Measure, percent: u32) -> Option<f64> {
         let sample = self.sample(measure);
         let rank = (sample.len() * percent.min(100) as usize).div_ceil(100);
         let value = sample.get(rank.saturating_sub(1)).copied();
-        value.filter(|_| self.runs.len() >= seeds_for(percent))
+        value.filter(|_| sample.len() >= seeds_for(percent))
+    }
+
+    /// Returns the number of runs that the statistics of a measure are taken from. The failover time leaves out the
+    /// runs without a failover.
+    pub fn count(&self, measure: Measure) -> usize {
+        self.sample(measure).len()
     }
 
     /// Returns the median. For an even number of runs, it is the lower of the two middle values.
@@ -172,4 +178,10 @@ pub fn seeds_for(percent: u32) -> usize {
 pub fn highest_percentile(seeds: usize) -> u32 {
     let is_supported = |percent: &u32| seeds >= seeds_for(*percent);
     [99, 95, 90].into_iter().find(is_supported).unwrap_or(50)
+}
+
+/// Returns the [highest percentile](highest_percentile) of the subject's first measure that all rows support.
+pub fn shared_percentile(rows: &[Row]) -> u32 {
+    let counts = rows.iter().map(|row| row.count(row.subject.measures()[0]));
+    highest_percentile(counts.min().unwrap_or(0))
 }

@@ -15,7 +15,7 @@ use crate::scenario::{Scenario, WorkloadSpec};
 const SCALE_IN_TIME: Micros = Micros::from_secs(600);
 /// The most that a seed delays the fault.
 const MAX_JITTER: Micros = Micros::from_secs(600);
-/// A generous size of one element in a sync message.
+/// A generous size of one element in a sync message, apart from a length that the workload sets.
 const ELEMENT_BYTES: u64 = 100;
 
 /// Delays the question's fault until the cluster is warm, and lets each seed draw its phase. `is_set` tells whether the
@@ -81,7 +81,7 @@ pub(super) fn first_copy(scenario: &Scenario) -> Micros {
             / 1_000,
     );
     let batches = u64::from(workload.elements.div_ceil(sets.batch_events));
-    let bytes = u64::from(workload.elements) * ELEMENT_BYTES;
+    let bytes = u64::from(workload.elements) * (ELEMENT_BYTES + u64::from(workload.element_bytes));
     let transfer = bytes.checked_div(network.bytes_per_second).unwrap_or(0);
     sets.sync_interval.times(2)
         + (round_trip.times(2) + repair).times(batches)

@@ -1,4 +1,5 @@
-//! Converts values with a unit, such as `400ms`, `15%` and `50/s`, to the whole numbers that a scenario stores.
+//! Converts values with a unit, such as `400ms`, `15%` and `50/s`, to the whole numbers that a scenario stores, and
+//! writes values for sentences.
 
 use quorate_base::Micros;
 pub(super) use quorate_json::scaled;
@@ -109,4 +110,12 @@ pub(super) fn decimal(number: u64, divisor: u64) -> String {
     let places = divisor.ilog10() as usize;
     let text = format!("{whole}.{rest:0places$}");
     text.trim_end_matches('0').into()
+}
+
+/// Joins items as in `a, b and c`.
+pub(super) fn listed(items: &[String]) -> String {
+    match items {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        _ => items.concat(),
+    }
 }

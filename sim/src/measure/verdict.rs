@@ -4,7 +4,8 @@
 //! of a comparison hold together, so the chance that any statement of a verdict is due to the seeds is at most 5%.
 
 use super::row::TAIL;
-use super::{Change, Interval, Measure, Row, Run, knobs};
+use super::units::listed;
+use super::{Change, Interval, Measure, Row, Run, knobs, shared_percentile};
 
 /// The numbers of seeds that a verdict offers first.
 const SEED_STEPS: [u64; 3] = [20, 200, 1_000];
@@ -22,6 +23,8 @@ pub struct Verdict {
     pub details: Vec<String>,
     /// A number of seeds that may tell the rows apart, if these cannot.
     pub more_seeds: Option<u64>,
+    /// The length of the headline's first sentence, in bytes. A region's name may have a period in it.
+    first_sentence: usize,
 }
 
 /// How the rows of a comparison differ. Rows are named by their index.
@@ -53,12 +56,12 @@ impl Verdict {
     /// Compares rows of the same subject and the same seeds.
     pub fn of(rows: &[Row]) -> Self {
         if rows.is_empty() || rows.iter().any(|row| row.runs().is_empty()) {
-            return Self {
-                outcome: Outcome::CannotTell((0..rows.len()).collect()),
-                headline: "Some values have no finished run.".into(),
-                details: Vec::new(),
-                more_seeds: None,
-            };
+            let outcome = Outcome::CannotTell((0..rows.len()).collect());
+            return Self::new(
+                outcome,
+                "Some values have no finished run.".into(),
+                Vec::new(),
+            );
         }
         let subject = rows[0].subject();
         let typical = |measure: &Measure| Ranking::of(rows, *measure, None);
@@ -85,6 +88,24 @@ impl Verdict {
         }
     }
 
+    /// Returns the first sentence of the headline, and the others, which qualify it.
+    pub fn split_headline(&self) -> (&str, &str) {
+        let parts = self.headline.split_at_checked(self.first_sentence);
+        parts.map_or((&self.headline, ""), |(first, others)| {
+            (first, others.trim_start())
+        })
+    }
+
+    fn new(outcome: Outcome, sentence: String, details: Vec<String>) -> Self {
+        Self {
+            outcome,
+            first_sentence: sentence.len(),
+            headline: sentence,
+            details,
+            more_seeds: None,
+        }
+    }
+
     /// Says in which runs the fleet never caught up. That is part of the headline if it decides a median.
     fn add_cut_off_overloads(&mut self, rows: &[Row]) {
         let Some(shares) = shares(rows, &|run| run.never_caught_up) else {
@@ -102,7 +123,9 @@ impl Verdict {
 
     fn add_other_results(&mut self, median: &Ranking, tail: &Ranking, prices: &[Ranking]) {
         // The tail is worth a sentence only if it differs from what the medians suggest.
-        let tail = Some(tail).filter(|tail| tail.separates() && tail.lowest != median.lowest);
+        let is_known = shared_percentile(median.rows) >= TAIL;
+        let tail =
+            Some(tail).filter(|tail| is_known && tail.separates() && tail.lowest != median.lowest);
         let is_better = matches!(self.outcome, Outcome::Better(_));
         let (mut costs, mut contrasts) = (Vec::new(), Vec::new());
         for ranking in tail.into_iter().chain(prices) {
@@ -134,6 +157,7 @@ impl Verdict {
             }
             sentences.extend(contrasts);
         }
+        self.first_sentence = sentences[0].len();
         self.headline = sentences.join(" ");
     }
 }
@@ -251,12 +275,8 @@ impl<'a> Ranking<'a> {
             let range = self.measure.format_interval(interval);
             format!("The confidence interval of the {title} is {range}.")
         });
-        Verdict {
-            outcome: Outcome::Single,
-            headline: reason.unwrap_or_else(|| format!("The {title} is {}.", self.figure(0))),
-            details: interval.into_iter().collect(),
-            more_seeds: None,
-        }
+        let headline = reason.unwrap_or_else(|| format!("The {title} is {}.", self.figure(0)));
+        Verdict::new(Outcome::Single, headline, interval.into_iter().collect())
     }
 
     fn verdict(&self) -> Verdict {
@@ -307,10 +327,8 @@ impl<'a> Ranking<'a> {
             (headline, details, more_seeds) = (sentence, Vec::new(), None);
         }
         Verdict {
-            outcome,
-            headline,
-            details,
             more_seeds,
+            ..Verdict::new(outcome, headline, details)
         }
     }
 
@@ -333,17 +351,38 @@ impl<'a> Ranking<'a> {
 
     /// Lists the higher rows, with the worst last: `higher at 2 s with 5 nodes, and highest at 3 s with 7 nodes`.
     fn rise(&self) -> String {
-        let mut between = self.higher.clone();
-        between.retain(|row| !self.highest.contains(row));
-        let groups = [("higher", &between), ("highest", &self.highest)].into_iter();
-        let clauses: Vec<String> = (groups.filter(|(_, rows)| !rows.is_empty()))
+        let infinite = self.infinite();
+        let finite = self.higher.iter().filter(|row| !infinite.contains(row));
+        let (highest, between): (Vec<usize>, Vec<usize>) =
+            finite.partition(|row| infinite.is_empty() && self.highest.contains(row));
+        let groups = [("higher", &between), ("highest", &highest)].into_iter();
+        let mut clauses: Vec<String> = (groups.filter(|(_, rows)| !rows.is_empty()))
             .map(|(word, rows)| format!("{word} at {}", self.figures(rows)))
             .collect();
+        if !infinite.is_empty() {
+            clauses.push(format!("infinite with {}", self.names(&infinite)));
+        }
         clauses.join(", and ")
+    }
+
+    /// Returns the higher rows whose value is that of a run which never recovers.
+    fn infinite(&self) -> Vec<usize> {
+        let higher = self.higher.iter().copied();
+        higher
+            .filter(|row| self.values[*row].is_infinite())
+            .collect()
     }
 
     /// States a clear difference briefly, for the headline.
     fn contrast(&self) -> Option<String> {
+        let infinite = self.infinite();
+        if !infinite.is_empty() {
+            let (title, names) = (self.title(), self.names(&infinite));
+            let low = self.figure(self.sorted(&self.lowest)[0]);
+            return Some(format!(
+                "The {title} is infinite with {names}, against {low}."
+            ));
+        }
         let (word, rows) = match self.highest.as_slice() {
             [] => ("higher", self.sorted(&self.higher)),
             highest => ("highest", self.sorted(highest)),
@@ -390,6 +429,10 @@ impl<'a> Ranking<'a> {
     }
 
     fn figure(&self, row: usize) -> String {
+        // A table has “never” for this, which does not fit into a sentence.
+        if self.values[row].is_infinite() {
+            return "infinite".into();
+        }
         self.rows[row].format(self.measure, self.values[row])
     }
 
@@ -448,12 +491,4 @@ fn shares(rows: &[Row], counts: &dyn Fn(&Run) -> bool) -> Option<String> {
 
 fn name(row: &Row) -> String {
     Change::phrase_all(row.changes())
-}
-
-/// Joins items as in `a, b and c`.
-pub(super) fn listed(items: &[String]) -> String {
-    match items {
-        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        _ => items.concat(),
-    }
 }

@@ -9,7 +9,7 @@ use quorate_json::FieldError;
 use super::limits::{
     CLIENT_IDS, CLIENT_RATE, CLIENTS, DRIFT, EDIT_RATE, ELEMENT_BYTES, ELEMENTS, ENTRIES,
     GENERATED_BYTES, JUMP, KEYS, MAX_VOTERS, METRICS_LAG, MIN_INTERVAL, NODES, RAFT_TIMER,
-    REQUEST_TIMEOUT, RUN, SHARE, SPAN, STARTUP, VOTERS,
+    REQUEST_TIMEOUT, RUN, SET_BYTES, SHARE, SPAN, STARTUP, VOTERS,
 };
 use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format, regions};
 use crate::scenario::action::{Action, DiskChange, LinkChange, Target};
@@ -136,6 +136,11 @@ impl Scenario {
             "workload.element_bytes",
             workload.element_bytes == 0 || GENERATED_BYTES.contains(&workload.element_bytes),
             format_args!("must be zero, or from {shortest} to {longest}"),
+        )?;
+        require(
+            "workload.element_bytes",
+            u64::from(workload.elements) * u64::from(workload.element_bytes) <= SET_BYTES,
+            format_args!("must be at most {SET_BYTES} divided by the number of elements"),
         )?;
         require_rate(
             "workload.client_operations_per_second_milli",

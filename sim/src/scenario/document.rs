@@ -32,6 +32,8 @@ pub struct Opened {
 pub(super) const LABORATORY: &str = "laboratory";
 /// The field with the description that Measure built the scenario from. No run depends on it either.
 pub(crate) const CLUSTER: &str = "cluster";
+/// The field with the comparison that Measure showed when it saved the file. It is not a part of the scenario.
+pub(crate) const MEASURE: &str = "measure";
 
 impl Opened {
     /// Reads JSON as [`Scenario::parse`] does.
@@ -82,14 +84,19 @@ impl Scenario {
     /// Like [`to_json`](Self::to_json), with `moment` as the file's [`Opened::laboratory`].
     #[doc(hidden)]
     pub fn to_json_at(&self, moment: &str) -> String {
-        self.to_json_with(LABORATORY, moment)
+        self.to_json_with(&[(LABORATORY, moment.into())])
     }
 
-    /// Like [`to_json`](Self::to_json), with a further field that is not a part of the scenario.
-    pub(crate) fn to_json_with(&self, name: &str, text: &str) -> String {
+    /// Like [`to_json`](Self::to_json), with further fields that are not a part of the scenario.
+    pub(crate) fn to_json_with(&self, further: &[(&str, Value)]) -> String {
         let json = self.to_json();
-        let fields = json.trim_end_matches('}').trim_end();
-        format!("{fields},\n  \"{name}\": {}\n}}", Value::from(text))
+        let mut lines = vec![json.trim_end_matches('}').trim_end().to_owned()];
+        lines.extend(
+            further
+                .iter()
+                .map(|(name, value)| format!("  \"{name}\": {value}")),
+        );
+        lines.join(",\n") + "\n}"
     }
 
     /// Serializes the scenario as compact JSON for a link, omitting the settings that have their default values.
@@ -124,8 +131,10 @@ impl Scenario {
     fn read(tree: Value) -> Result<Self, ScenarioError> {
         let mut fields = json::object(tree)?;
         migrations::update(&mut fields)?;
-        fields.retain(|name, value| {
-            ![LABORATORY, CLUSTER].contains(&name.as_str()) || !value.is_string()
+        fields.retain(|name, value| match name.as_str() {
+            LABORATORY | CLUSTER => !value.is_string(),
+            MEASURE => !value.is_object(),
+            _ => true,
         });
         if let Some(policy) = fields.get_mut("autoscale") {
             json::read_durations(policy).map_err(|error| error.within("autoscale"))?;

@@ -50,6 +50,8 @@ pub(crate) const EDIT_RATE: RangeInclusive<u32> = 0..=10_000_000;
 pub(crate) const CLIENT_RATE: RangeInclusive<u32> = 0..=100_000_000;
 /// The length of the workload's elements, in bytes. Eight hexadecimal digits keep them distinct.
 pub(crate) const GENERATED_BYTES: RangeInclusive<u32> = 8..=1_000;
+/// The bytes of all elements that the set starts with. Every replica holds them, and so do the invariants.
+pub(crate) const SET_BYTES: u64 = 100_000_000;
 /// The number of regions.
 pub(crate) const REGIONS: usize = 20;
 /// The time after which a client asks another node.

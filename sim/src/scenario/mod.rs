@@ -30,8 +30,8 @@ use serde::{Deserialize, Serialize};
 use crate::scenario::action::TimedAction;
 
 pub use answers::Answers;
-pub(crate) use document::CLUSTER;
 pub use document::Opened;
+pub(crate) use document::{CLUSTER, MEASURE};
 pub use error::ScenarioError;
 use format::VERSION;
 pub use goal::{Bound, Condition, Goal};

@@ -107,7 +107,7 @@ pub(crate) fn settings_of<T: JsonSchema>(change: &mut Schema) {
     }
 }
 
-/// Adds the field that the laboratory writes beside those of the scenario.
+/// Adds the fields that the laboratory and Measure write beside those of the scenario.
 pub(super) fn allow_laboratory(schema: &mut Schema) {
     if let Some(properties) = schema.get_mut("properties") {
         properties[super::document::LABORATORY] = json!({
@@ -120,6 +120,11 @@ pub(super) fn allow_laboratory(schema: &mut Schema) {
             "type": "string",
             "default": "",
             "description": "The description of the cluster from which Measure built the file. No run depends on it.",
+        });
+        properties[super::document::MEASURE] = json!({
+            "type": "object",
+            "description": "The comparison with which Measure saved the file. Measure and `quorate run` repeat it, and \
+                            other programs ignore it.",
         });
     }
 }

@@ -136,6 +136,20 @@ fn the_sync_interval_has_no_noticeable_effect_without_loss() {
 }
 
 #[test]
+fn a_timeout_below_the_ping_time_is_named_as_the_reason() {
+    let question = about(Subject::Elections, "a:1,b:1,c:1/ping:900,900,900");
+    let compared = ["/raft/election_timeout=270ms", "/raft/election_timeout=3s"];
+    let reason = "The longest round trip takes 900 ms, so an election can time out";
+    let verdict = explained(&question, &compared, 2);
+    assert!(verdict.headline.contains(reason), "{verdict:?}");
+    assert!(
+        !explained(&question, &compared[1..], 2)
+            .headline
+            .contains(reason)
+    );
+}
+
+#[test]
 fn early_pruning_wins_only_beside_its_price() {
     let ages = ["never", "0s"].map(|age| format!("/sets/prune/stability_threshold={age}"));
     let question = Question::built_in(Subject::Tombstones);

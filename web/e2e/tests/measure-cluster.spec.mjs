@@ -68,6 +68,32 @@ test("a described cluster is in every question, the link, the command, the file 
   expect(lab.complaints).toEqual([]);
 });
 
+test("a name with an accent and a decimal comma are in the address, and a saved file has every setting", async ({
+  page,
+}) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  const measure = new Measure(page);
+  await measure.open();
+  await measure.button("Describe your cluster…").click();
+  const ping = "Ping time between São Paulo and west";
+  await fill(page, { "Name of region 1": "São Paulo", [ping]: "150,4", "Elements in the set": "5.000" });
+  await expect(field(page, ping)).toHaveValue("150.4 ms");
+  expect(await field(page, ping).evaluate((input) => input.scrollWidth - input.clientWidth)).toBe(0);
+  await measure.button("Measure").click();
+  await measure.menu("Lost messages").selectOption("5% of messages lost");
+  await expect(page).toHaveURL(/&loss=5&.*cluster=S%C3%A3o%20Paulo:2,.*ping:150.4,.*elements:5000/);
+  await page.reload();
+  await measure.finished(40);
+  const [address, figures] = [page.url(), await page.locator(".chart").textContent()];
+
+  const buffer = Buffer.from(await measure.download("Save the cluster"));
+  await measure.open("merges");
+  await expect(measure.button("Describe your cluster…")).toBeVisible();
+  await page.getByLabel("Scenario file").setInputFiles({ name: "cluster.json", mimeType: "text/plain", buffer });
+  await expect(page).toHaveURL(address);
+  await expect(page.locator(".chart")).toHaveText(figures);
+});
+
 test("another setting gets one value for all rows, which a reload keeps", async ({ page }) => {
   const measure = new Measure(page);
   await measure.open(`elections&compare=/cluster/fault&values=leader&runs=20&cluster=${CLUSTER}&view=chart`);

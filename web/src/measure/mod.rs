@@ -82,7 +82,7 @@ fn page(state: MeasureState) -> AnyView {
     .into_any()
 }
 
-/// The headline. While runs are missing, their count and the Stop button take the place of its second line.
+/// The headline. While runs are missing, their count and the Stop button take the place of the text below it.
 fn lead(state: MeasureState) -> AnyView {
     let is_running = state.part(|view| view.progress.is_some());
     let label = state.text(|view| if view.is_stopped { "Continue" } else { "Stop" }.to_owned());
@@ -98,9 +98,10 @@ fn lead(state: MeasureState) -> AnyView {
     };
     view! {
         <div class="lead">
-            <h1 aria-live="polite" aria-atomic="true">
-                {state.text(|view| view.headline.clone())}" "<span>{detail}</span>
-            </h1>
+            <div aria-live="polite" aria-atomic="true">
+                <h1>{state.text(|view| view.headline.clone())}</h1>
+                <p class="detail">{detail}</p>
+            </div>
             <p class="progress" hidden=move || !is_running.get()>
                 <button class="btn small" type="button" on:click=move |_| state.ask(&Request::ToggleStopped)>
                     {label}

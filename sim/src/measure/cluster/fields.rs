@@ -6,6 +6,7 @@ use quorate_base::Micros;
 
 use super::text::PARTS;
 use super::{Cluster, ClusterError};
+use crate::measure::typed::{self, Refusal};
 use crate::measure::{Subject, units};
 use crate::scenario::limits;
 use crate::wire::{DecodeError, Reader, Wire};
@@ -13,6 +14,8 @@ use crate::wire::{DecodeError, Reader, Wire};
 /// The value of [`Field::Leader`] that leaves the choice to the first election.
 const ANY: &str = "any";
 const MAX_NAME_LENGTH: usize = 24;
+/// The characters that separate the parts of a description, which a name therefore cannot have.
+const SEPARATORS: [char; 3] = [',', ':', '/'];
 const PING: RangeInclusive<Micros> = Micros::ZERO..=Micros::from_secs(1);
 /// In thousandths of an edit per second.
 const EDITS: RangeInclusive<u32> = 10..=*limits::EDIT_RATE.end();
@@ -30,6 +33,8 @@ pub enum Field {
     Ping(usize, usize),
     /// The number of elements in the set.
     Elements,
+    /// The length of an element, in bytes.
+    ElementBytes,
     /// The edits of the set in a second.
     Edits,
     /// The kind of fault.
@@ -110,6 +115,7 @@ impl Cluster {
                 format!("Ping time between {a} and {b}")
             }
             Field::Elements => "Elements in the set".into(),
+            Field::ElementBytes => "Bytes in an element".into(),
             Field::Edits => "Edits per second".into(),
             Field::Fault => "Fault".into(),
             Field::FaultRegion => "Region of the fault".into(),
@@ -132,6 +138,7 @@ impl Cluster {
                 format!("{} ms", units::decimal(ping.0, 1_000))
             }
             Field::Elements => self.elements.to_string(),
+            Field::ElementBytes => self.element_bytes.to_string(),
             Field::Edits => units::decimal(self.edits_milli.into(), 1_000),
             Field::Fault => Fault::ALL[self.fault as usize].1.into(),
             Field::FaultRegion => self.name(self.fault_region).into(),
@@ -160,7 +167,7 @@ impl Cluster {
         let has_choice = self.regions() > 1;
         match field {
             Field::Name(_) | Field::Voters(_) | Field::Ping(..) => true,
-            Field::Elements | Field::Edits => {
+            Field::Elements | Field::ElementBytes | Field::Edits => {
                 matches!(subject, Subject::Merges | Subject::Tombstones)
             }
             Field::Fault => has_fault,
@@ -171,7 +178,8 @@ impl Cluster {
         }
     }
 
-    /// Sets a field to what a user has typed or chosen.
+    /// Sets a field to what a user has typed or chosen. Two regions may have one name until [`check`](Self::check), so
+    /// that names can be changed in any order.
     ///
     /// # Errors
     ///
@@ -180,50 +188,62 @@ impl Cluster {
         if !self.has(field) {
             return Err(ClusterError::general("Regions", "there is no such region"));
         }
-        self.try_set(field, text.trim()).ok_or_else(|| {
-            let what = self.expected(field, text.trim());
-            self.error(field, &what)
+        let text = text.trim();
+        self.try_set(field, text).map_err(|refusal| match refusal {
+            Refusal::Invalid => self.error(field, &self.expected(field, text)),
+            Refusal::Ambiguous(question) => self.error(field, &question),
         })
     }
 
-    fn try_set(&mut self, field: Field, text: &str) -> Option<()> {
+    fn try_set(&mut self, field: Field, text: &str) -> Result<(), Refusal> {
+        let region = self.region_named(text).ok_or(Refusal::Invalid);
         match field {
-            Field::Name(region) => {
-                let name = text.replace(' ', "-");
-                let is_free = self.region_named(&name).is_none_or(|other| other == region);
-                self.regions[region].name = (is_free && is_name(&name)).then_some(name)?;
-            }
+            Field::Name(_) if name_refusal(text).is_some() => return Err(Refusal::Invalid),
+            Field::Name(region) => self.regions[region].name = text.into(),
             Field::Voters(region) => {
-                self.regions[region].voters = number(text, 1, &(1..=*limits::VOTERS.end()))?;
+                self.regions[region].voters = whole(text, &(1..=*limits::VOTERS.end()))?;
             }
             Field::Ping(a, b) => {
-                // `ping` prints milliseconds.
-                let ping = units::scaled(text, 1_000).map(Micros);
-                let ping = ping.or_else(|| units::duration(text));
-                self.regions[a.max(b)].pings[a.min(b)] = ping.filter(|ping| PING.contains(ping))?;
+                self.regions[a.max(b)].pings[a.min(b)] = typed::read(text, |text| {
+                    // `ping` prints milliseconds.
+                    let ping = units::scaled(text, 1_000).map(Micros);
+                    ping.or_else(|| units::duration(text))
+                        .filter(|ping| PING.contains(ping))
+                })?;
             }
-            Field::Elements => self.elements = number(text, 1, &limits::ELEMENTS)?,
-            Field::Edits => self.edits_milli = number(text.trim_end_matches("/s"), 1_000, &EDITS)?,
-            Field::Fault => self.fault = Fault::ALL.iter().find(|(_, name, _)| *name == text)?.0,
-            Field::FaultRegion => self.fault_region = self.region_named(text)?,
+            Field::Elements => self.elements = whole(text, &limits::ELEMENTS)?,
+            Field::ElementBytes => {
+                let number = text.trim_end_matches("bytes").trim_end_matches('B');
+                self.element_bytes = whole(number.trim_end(), &limits::GENERATED_BYTES)?;
+            }
+            Field::Edits => {
+                self.edits_milli = typed::read(text.trim_end_matches("/s"), |text| {
+                    let rate = u32::try_from(units::scaled(text, 1_000)?).ok();
+                    rate.filter(|rate| EDITS.contains(rate))
+                })?;
+            }
+            Field::Fault => {
+                let fault = Fault::ALL.iter().find(|(_, name, _)| *name == text);
+                self.fault = fault.ok_or(Refusal::Invalid)?.0;
+            }
+            Field::FaultRegion => self.fault_region = region?,
             Field::Leader if text == ANY => self.leader = None,
-            Field::Leader => self.leader = Some(self.region_named(text)?),
-            Field::Pause => self.pause = units::duration(text).filter(|it| PAUSE.contains(it))?,
-            Field::Absence => {
-                self.absence = units::duration(text).filter(|it| ABSENCE.contains(it))?;
-            }
+            Field::Leader => self.leader = Some(region?),
+            Field::Pause => self.pause = duration(text, &PAUSE)?,
+            Field::Absence => self.absence = duration(text, &ABSENCE)?,
         }
-        Some(())
+        Ok(())
     }
 
     /// Says what a field accepts instead of the `refused` text.
     fn expected(&self, field: Field, refused: &str) -> String {
         let text = match field {
-            Field::Name(_) => return self.name_refusal(&refused.replace(' ', "-")),
+            Field::Name(_) => return name_refusal(refused).unwrap_or_default(),
             Field::Voters(_) => "use a whole number from 1 to 9",
-            Field::Ping(..) => "use a round trip of at most 1 s, such as 66 ms",
+            Field::Ping(..) => "use a round trip of at most 1 s, such as 66 ms or 90.5 ms",
             Field::Elements => "use a whole number from 1 to 1,000,000",
-            Field::Edits => "use a number from 0.01 to 10,000, with a point for a fraction",
+            Field::ElementBytes => "use a whole number from 8 to 1,000. A UUID has 36",
+            Field::Edits => "use a number from 0.01 to 10,000, with at most three decimals",
             Field::Pause => "use a time from 1 ms to 60 s with its unit, such as 600 ms",
             Field::Absence => "use a time from 1 s to 24 h with its unit, such as 10 min",
             Field::Fault | Field::FaultRegion | Field::Leader => {
@@ -232,21 +252,6 @@ impl Cluster {
             }
         };
         text.into()
-    }
-
-    fn name_refusal(&self, name: &str) -> String {
-        if let Some(other) = self.region_named(name) {
-            let (number, taken) = (other + 1, self.name(other));
-            format!("region {number} is already called “{taken}”. Use another name")
-        } else if name.is_empty() {
-            "type a name, such as paris".into()
-        } else if name.eq_ignore_ascii_case(ANY) {
-            format!("“{ANY}” stands for any region. Use another name")
-        } else if name.chars().count() > MAX_NAME_LENGTH {
-            format!("use at most {MAX_NAME_LENGTH} characters")
-        } else {
-            "use only the letters a to z, digits, hyphens and underscores, and begin with a letter or a digit".into()
-        }
     }
 
     fn has(&self, field: Field) -> bool {
@@ -262,21 +267,32 @@ impl Cluster {
     }
 }
 
-/// Returns whether a name needs no escaping in a link or a shell, and cannot be taken for an option.
-fn is_name(name: &str) -> bool {
-    let is_allowed = |next: char| next.is_ascii_alphanumeric() || "-_".contains(next);
-    name.starts_with(|first: char| first.is_ascii_alphanumeric())
-        && name.len() <= MAX_NAME_LENGTH
-        && name.chars().all(is_allowed)
-        && !name.eq_ignore_ascii_case(ANY)
+/// Says what is wrong with the name of a region, if anything is.
+fn name_refusal(name: &str) -> Option<String> {
+    Some(if name.is_empty() {
+        "type a name, such as Paris".into()
+    } else if name.eq_ignore_ascii_case(ANY) {
+        format!("“{ANY}” stands for any region. Use another name")
+    } else if name.chars().count() > MAX_NAME_LENGTH {
+        format!("use at most {MAX_NAME_LENGTH} characters")
+    } else if !name.starts_with(char::is_alphanumeric) {
+        // A command would take a name that begins with a hyphen for an option.
+        "begin with a letter or a digit".into()
+    } else if name.contains(SEPARATORS) || name.contains(char::is_control) {
+        "use no comma, colon, slash or control character".into()
+    } else {
+        return None;
+    })
 }
 
-/// Reads a number times `factor`. A comma may separate thousands, but is refused where it could mark a fraction.
-fn number(text: &str, factor: u64, range: &RangeInclusive<u32>) -> Option<u32> {
-    let is_grouped = !text.starts_with('0') && text.split(',').skip(1).all(|it| it.len() == 3);
-    if text.contains(',') && !is_grouped {
-        return None;
-    }
-    let number = units::scaled(&text.replace(',', ""), factor)?;
-    u32::try_from(number).ok().filter(|it| range.contains(it))
+fn whole(text: &str, range: &RangeInclusive<u32>) -> Result<u32, Refusal> {
+    typed::read(text, |text| {
+        text.parse().ok().filter(|number| range.contains(number))
+    })
+}
+
+fn duration(text: &str, range: &RangeInclusive<Micros>) -> Result<Micros, Refusal> {
+    typed::read(text, |text| {
+        units::duration(text).filter(|time| range.contains(time))
+    })
 }

@@ -1,7 +1,7 @@
 //! A short description of a cluster in its operator's terms, which serves all four questions.
 //!
 //! - `fields`: reads and shows each field as a form does.
-//! - `text`: the whole description as one word, for links, files and the command line.
+//! - `text`: the whole description as one line, for links, files and the command line.
 //! - `scenario`: turns the description into the scenario of a question.
 
 mod fields;
@@ -42,6 +42,7 @@ pub struct Cluster {
     /// There is at least one.
     regions: Vec<Site>,
     pub(super) elements: u32,
+    pub(super) element_bytes: u32,
     /// The edits in a thousand seconds. Each replaces one element.
     pub(super) edits_milli: u32,
     pub(super) fault: Fault,
@@ -87,6 +88,7 @@ impl Default for Cluster {
                 site("europe", 1, &[140, 200]),
             ],
             elements: 200,
+            element_bytes: 10,
             edits_milli: 1_000,
             fault: Fault::Leader,
             fault_region: 0,
@@ -142,8 +144,16 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Fails unless there are 3 to 9 voters in all, or if the absent node would miss more than a million edits.
+    /// Fails if two regions have one name, unless there are 3 to 9 voters in all, or if the set and the edits that the
+    /// absent node misses are too large to simulate.
     pub fn check(&self) -> Result<(), ClusterError> {
+        for (region, site) in self.regions.iter().enumerate() {
+            if let Some(first) = self.region_named(&site.name).filter(|it| *it != region) {
+                let (number, taken) = (first + 1, self.name(first));
+                let what = format!("region {number} is also called “{taken}”. Rename one of them");
+                return Err(self.error(Field::Name(region), &what));
+            }
+        }
         let voters = self.voters();
         if !limits::VOTERS.contains(&voters) {
             let (fewest, most) = limits::VOTERS.into_inner();
@@ -163,6 +173,15 @@ impl Cluster {
                  or lower the edits per second"
             );
             return Err(self.error(Field::Absence, &what));
+        }
+        let elements = u64::from(self.elements) + self.missed_edits();
+        if elements * u64::from(self.element_bytes) > limits::SET_BYTES {
+            let what = format!(
+                "the set and the edits during the absence would have more than {} MB, which cannot be simulated. Use \
+                 fewer or shorter elements",
+                limits::SET_BYTES / 1_000_000
+            );
+            return Err(self.error(Field::ElementBytes, &what));
         }
         Ok(())
     }
@@ -216,8 +235,10 @@ impl Cluster {
         self.absence.as_secs() * u64::from(self.edits_milli) / 1_000
     }
 
+    /// Finds a region. Case does not matter, and a hyphen may stand for a space, which a shell needs quoted.
     fn region_named(&self, name: &str) -> Option<usize> {
-        (self.regions.iter()).position(|site| site.name.eq_ignore_ascii_case(name))
+        let key = |name: &str| name.to_lowercase().replace(' ', "-");
+        (self.regions.iter()).position(|site| key(&site.name) == key(name))
     }
 
     /// Returns the round trips from a region to the earlier ones, by their names.

@@ -78,6 +78,7 @@ impl Cluster {
         scenario.regions = self.regions.iter().enumerate().map(region).collect();
         if self.uses(Field::Elements, subject) {
             scenario.workload.elements = self.elements;
+            scenario.workload.element_bytes = self.element_bytes;
             scenario.workload.replacements_per_second_milli = self.edits_milli;
             scenario.workload.replace_anywhere = true;
         }

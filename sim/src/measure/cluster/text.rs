@@ -1,4 +1,4 @@
-//! A described cluster as one word: `paris:2,oslo:1/ping:30/elements:5000/fault:kill`.
+//! A described cluster as one line: `paris:2,oslo:1/ping:30/elements:5000/fault:kill`.
 //!
 //! Links and saved files have this form, so a part keeps its name, and its default where it is left out.
 
@@ -10,8 +10,9 @@ use super::{Cluster, ClusterError, Field};
 const PING: &str = "ping";
 
 /// The fields after the regions and their ping times, with their names.
-pub(super) const PARTS: [(&str, Field); 7] = [
+pub(super) const PARTS: [(&str, Field); 8] = [
     ("elements", Field::Elements),
+    ("bytes", Field::ElementBytes),
     ("edits", Field::Edits),
     ("fault", Field::Fault),
     ("in", Field::FaultRegion),
@@ -49,7 +50,8 @@ impl Cluster {
         if pings.len() != fields.len() {
             let (regions, count) = (self.regions(), fields.len());
             let what = format!(
-                "give one for each pair of regions, as in /ping:66,90,144. That is {count} for {regions}"
+                "give one for each pair of regions, as in /ping:66,90.5,144, with a point for a fraction. That is {count} \
+                 for {regions}"
             );
             return Err(ClusterError::general("Ping times", &what));
         }
@@ -100,9 +102,12 @@ impl fmt::Display for Cluster {
             ..Self::default()
         };
         for (name, field) in PARTS {
-            if self.text(field) != defaults.text(field) {
-                write!(f, "/{name}:{}", self.text(field).replace(' ', ""))?;
-            }
+            let text = match field {
+                _ if self.text(field) == defaults.text(field) => continue,
+                Field::Pause | Field::Absence => self.text(field).replace(' ', ""),
+                _ => self.text(field),
+            };
+            write!(f, "/{name}:{text}")?;
         }
         Ok(())
     }

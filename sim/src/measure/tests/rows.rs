@@ -6,6 +6,7 @@ use crate::measure::Measure::{Failover, NeedlessElections, Overload};
 use crate::measure::export::command;
 use crate::measure::{
     Change, Measure, Outcome, Row, Run, Subject, Verdict, csv, highest_percentile,
+    shared_percentile,
 };
 use crate::seeds::{Measurement, Period};
 
@@ -54,6 +55,17 @@ fn a_percentile_needs_a_run_above_it() {
         [50, 90, 90, 95, 95, 99]
     );
     assert_eq!(row([0, 0, 0, 100]).typical(NeedlessElections), Some(25.0));
+}
+
+#[test]
+fn runs_without_a_failover_support_no_percentile_of_its_time() {
+    let few = row([0; 80].into_iter().chain(1..=20));
+    assert_eq!(
+        [95, 99].map(|percent| few.percentile(Failover, percent)),
+        [Some(19.0), None]
+    );
+    assert_eq!(few.percentile(NeedlessElections, 99), Some(19.0));
+    assert_eq!(shared_percentile(&[row(1..=100), few]), 95);
 }
 
 #[test]

@@ -99,3 +99,24 @@ fn a_row_without_a_failover_is_named_as_such() {
         "The median failover time is lowest with the leader in a: no failover."
     );
 }
+
+#[test]
+fn a_row_that_never_recovers_has_no_time_in_a_sentence() {
+    let rows = [("3", f64::INFINITY, 0.1), ("5", 1.0, 0.1), ("7", 2.0, 0.1)];
+    assert_eq!(
+        verdict("/voters", 0.0, &rows).details[0],
+        "The median failover time is higher at 2.00 s with 7 nodes, and infinite with 3 nodes."
+    );
+}
+
+#[test]
+fn a_headline_is_split_after_its_first_sentence_and_not_within_a_name() {
+    let rows = [("St. Louis", 1.0, 0.2), ("Oslo", 2.0, 0.1)];
+    assert_eq!(
+        verdict("/cluster/leader", 0.0, &rows).split_headline(),
+        (
+            "The median failover time is lowest with the leader in St. Louis: 1.00 s.",
+            "But it is worse in its commit latency."
+        )
+    );
+}

@@ -1,6 +1,6 @@
 //! The one value that determines what the page shows.
 
-use quorate_sim::measure::{Change, Cluster, Knob, Question, Source, Subject, highest_percentile};
+use quorate_sim::measure::{Change, Cluster, Field, Knob, Question, Source, Subject};
 use quorate_sim::{Action, Scenario, TimedAction};
 
 /// The most values that a comparison can have.
@@ -10,11 +10,12 @@ const MAX_VALUE_LENGTH: usize = 24;
 
 pub(super) const VOTERS: &str = "/voters";
 pub(super) const LOSS: &str = "/network/loss_permille";
+pub(super) const ELEMENT_BYTES: &str = "/workload/element_bytes";
 /// The kind of the leader's failure in the built-in scenario of Elections.
 pub(super) const FAILURE: &str = "/actions/0/do";
 
 /// The changes that make the metrics of the question on scaling perfect, and its load smooth.
-const PERFECT_METRICS: [(&str, &str); 4] = [
+pub(super) const PERFECT_METRICS: [(&str, &str); 4] = [
     ("/service/metrics_delay", "0s"),
     ("/service/metrics_window", "0s"),
     ("/service/startup_cpu_permille", "0%"),
@@ -31,7 +32,7 @@ pub(super) struct Comparison {
     /// What is measured, and on which cluster.
     pub question: Question,
     pub knob: Knob,
-    /// Each is a [plain value](is_plain).
+    /// Each is one that the comparison [can have](Self::can_have).
     pub values: Vec<String>,
     /// The other settings that the visitor has given one value for all rows. Each is a [plain value](is_plain).
     pub held: Vec<(Knob, String)>,
@@ -137,8 +138,11 @@ impl Comparison {
             return Vec::new();
         }
         // The cluster itself, or a menu, has these.
-        let has_own_control =
-            |path: &str| [VOTERS, LOSS].contains(&path) || path.starts_with("/cluster/");
+        let has_own_control = |path: &str| {
+            let is_described =
+                path.starts_with("/cluster/") || path == ELEMENT_BYTES && self.cluster().is_some();
+            is_described || [VOTERS, LOSS].contains(&path)
+        };
         let is_taken =
             |knob: &Knob| *knob == self.knob || self.held.iter().any(|(held, _)| held == knob);
         let mut knobs = self.question.knobs();
@@ -242,9 +246,10 @@ impl Comparison {
             .collect()
     }
 
-    /// The highest percentile that the number of runs supports.
-    pub(super) fn percentile(&self) -> u32 {
-        highest_percentile(usize::try_from(self.runs).unwrap_or(usize::MAX))
+    /// Whether a link or a file may give a row this value: a [plain](is_plain) one, or the name of a described region.
+    pub(super) fn can_have(&self, value: &str) -> bool {
+        let names_region = |cluster: &Cluster| cluster.clone().set(Field::Leader, value).is_ok();
+        is_plain(value) || self.cluster().is_some_and(names_region)
     }
 
     /// The label of a row.

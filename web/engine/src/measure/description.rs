@@ -2,17 +2,18 @@
 
 use quorate_sim::measure::{Cluster, ClusterError, Field, Subject};
 
-use super::comparison::{Comparison, VOTERS};
+use super::comparison::{Comparison, ELEMENT_BYTES, VOTERS};
 use super::protocol::form::{Form, Input, Region};
 
 /// The fields below the table of regions, in order.
-const SETTINGS: [Field; 7] = [
+const SETTINGS: [Field; 8] = [
     Field::Fault,
     Field::FaultRegion,
     Field::Pause,
     Field::Leader,
     Field::Absence,
     Field::Elements,
+    Field::ElementBytes,
     Field::Edits,
 ];
 
@@ -35,7 +36,6 @@ pub(super) struct Draft {
 struct Refused {
     field: Field,
     text: String,
-    message: String,
 }
 
 impl Draft {
@@ -61,20 +61,13 @@ impl Draft {
     }
 
     pub(super) fn set(&mut self, field: Field, text: String) {
-        self.problem = None;
         self.refused.retain(|refused| refused.field != field);
-        if let Err(error) = self.cluster.set(field, &text) {
-            let message = error.to_string();
-            self.refused.push(Refused {
-                field,
-                text,
-                message,
-            });
+        if self.cluster.set(field, &text).is_err() {
+            self.refused.push(Refused { field, text });
         }
-        // A field that the form no longer shows could not be corrected.
-        let shown = self.settings();
-        self.refused
-            .retain(|refused| shown.contains(&refused.field) || !SETTINGS.contains(&refused.field));
+        // The voters are often wrong in total while they are entered, so only a repeated name is shown at once.
+        let problem = self.cluster.check().err();
+        self.problem = problem.filter(|problem| matches!(problem.field, Some(Field::Name(_))));
     }
 
     pub(super) fn add_region(&mut self) {
@@ -82,11 +75,44 @@ impl Draft {
     }
 
     pub(super) fn remove_region(&mut self, region: usize) {
+        let (before, shown) = (self.cluster.clone(), self.settings());
         self.cluster.remove_region(region);
-        self.problem = None;
-        // The later regions have other indices now.
-        self.refused
-            .retain(|refused| SETTINGS.contains(&refused.field));
+        if self.cluster == before {
+            return;
+        }
+        self.refused.retain_mut(|refused| {
+            let field = without_region(refused.field, region);
+            field.map(|field| refused.field = field).is_some()
+        });
+        let has_moved = |field: &Field| {
+            shown.contains(field) && self.cluster.text(*field) != before.text(*field)
+        };
+        let moved: Vec<Field> = [Field::FaultRegion, Field::Leader]
+            .into_iter()
+            .filter(has_moved)
+            .collect();
+        let sentence = |field: &Field| {
+            let [old, new] = [&before, &self.cluster].map(|cluster| cluster.text(*field));
+            format!(
+                "{}: {old} was removed, so it is now “{new}”.",
+                before.label(*field)
+            )
+        };
+        let message = moved.iter().map(sentence).collect::<Vec<_>>().join(" ");
+        self.problem = moved.first().map(|field| ClusterError {
+            field: Some(*field),
+            message,
+        });
+    }
+
+    /// The message for each refused text. It is written when it is shown, because it has the names of regions.
+    fn refusals(&self) -> Vec<String> {
+        // A field that the form does not show could not be corrected, and has no effect.
+        let shown = self.settings();
+        let is_shown = |it: &&Refused| shown.contains(&it.field) || !SETTINGS.contains(&it.field);
+        let refusal = |it: &Refused| self.cluster.clone().set(it.field, &it.text).err();
+        let errors = self.refused.iter().filter(is_shown).filter_map(refusal);
+        errors.map(|error| error.message).collect()
     }
 
     /// Hands the description to `measure` if all of it is valid, and closes the form if that accepts it.
@@ -95,7 +121,7 @@ impl Draft {
         measure: impl FnOnce(Cluster) -> Result<T, String>,
     ) -> Option<T> {
         self.problem = self.cluster.check().err();
-        if self.problem.is_some() || !self.refused.is_empty() {
+        if self.problem.is_some() || !self.refusals().is_empty() {
             return None;
         }
         match measure(self.cluster.clone()) {
@@ -124,7 +150,7 @@ impl Draft {
                 .collect(),
         };
         let shown = self.settings().into_iter();
-        let refusals = self.refused.iter().map(|refused| refused.message.clone());
+        let refusals = self.refusals().into_iter();
         self.is_open.then(|| Form {
             regions: (0..self.cluster.regions()).map(region).collect(),
             settings: shown.map(|field| self.input(field)).collect(),
@@ -157,6 +183,18 @@ impl Draft {
             is_invalid: refused.is_some() || is_blamed,
         }
     }
+}
+
+/// The field that takes the place of `field` when a region is removed, or `None` if it goes with that region.
+fn without_region(field: Field, removed: usize) -> Option<Field> {
+    let follow =
+        |region: usize| (region != removed).then(|| region - usize::from(region > removed));
+    Some(match field {
+        Field::Name(region) => Field::Name(follow(region)?),
+        Field::Voters(region) => Field::Voters(follow(region)?),
+        Field::Ping(a, b) => Field::Ping(follow(a)?, follow(b)?),
+        other => other,
+    })
 }
 
 /// The described settings that any row depends on. A row with a fault of its own can need further ones.
@@ -200,7 +238,18 @@ pub(super) fn summary(comparison: &Comparison) -> Option<Vec<(String, String)>> 
     };
     let voters = (0..cluster.regions()).map(|region| cluster.text(Field::Voters(region)));
     let voters = ("Voters".to_owned(), voters.collect::<Vec<_>>().join(" + "));
-    let used = used(comparison).into_iter();
+    let changes = [comparison.fixed(), comparison.compared()].concat();
+    let is_replaced = |field: &Field| {
+        let path = match field {
+            Field::ElementBytes => ELEMENT_BYTES,
+            Field::Edits => "/workload/replacements_per_second_milli",
+            _ => return false,
+        };
+        changes.iter().any(|change| change.path == path)
+    };
+    let used = used(comparison)
+        .into_iter()
+        .filter(|field| !is_replaced(field));
     let mut lines: Vec<_> = [voters].into_iter().chain(used.map(line)).collect();
     lines.retain(|(label, _)| label != comparison.knob.title);
     if comparison.knob.path == VOTERS {

@@ -1,18 +1,19 @@
 //! Applies the visitor's edits to a comparison. A refused edit changes nothing.
 
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Cluster, Knob, Question, Source, Subject, use_shipped_sets};
+use quorate_sim::measure::{Cluster, Knob, Question, Saved, Source, Subject, use_shipped_sets};
 
 use super::comparison::{Comparison, Layout, MAX_VALUES, runnable};
 use super::menus::Choice;
 use super::plan::{self, Plan};
 use super::protocol::Edit;
+use super::saved;
 use crate::shared::BUILT_CLUSTER;
 use crate::shared::subject::Subject as PageSubject;
 
 pub(super) struct Edited {
     pub plan: Plan,
-    /// Says which value was left out, because it does not fit the new cluster.
+    /// Says which values and settings were left out, because they do not fit the new cluster.
     pub warning: Option<String>,
 }
 
@@ -39,7 +40,11 @@ pub(super) fn apply(plan: &Plan, edit: Edit, earlier: &Earlier) -> Result<Edited
     };
     match edit {
         Edit::Ask(subject) => {
-            comparison = turned_to(measured_subject(subject), &plan.comparison, earlier);
+            return keeping_valid_values(turned_to(
+                measured_subject(subject),
+                &plan.comparison,
+                earlier,
+            ));
         }
         Edit::Choose { menu, option } => {
             let dropdown = plan
@@ -64,12 +69,25 @@ pub(super) fn apply(plan: &Plan, edit: Edit, earlier: &Earlier) -> Result<Edited
         }
         Edit::SetRuns(runs) => comparison.runs = runs,
         Edit::UseFile { name, text } => {
-            let own =
-                read_file(&text).map_err(|reason| format!("{name} was not loaded: {reason}."))?;
-            comparison.use_source(own, Layout::default());
+            let refusal = |reason: String| {
+                format!("{name} was not loaded: {}.", reason.trim_end_matches('.'))
+            };
+            let Saved { source, setup } = read_file(&text).map_err(refusal)?;
+            if let Some(setup) = setup {
+                let restored = Comparison {
+                    is_table: comparison.is_table,
+                    ..saved::comparison(source, &setup).map_err(refusal)?
+                };
+                let plan = Plan::new(restored).map_err(refusal)?;
+                return Ok(Edited {
+                    plan,
+                    warning: None,
+                });
+            }
+            comparison.use_source(source, Layout::default());
         }
     }
-    keeping_valid_values(comparison)
+    naming_lost_settings(&plan.comparison, comparison)
 }
 
 /// Returns the plan that measures a described cluster, or a message that says why it cannot.
@@ -79,7 +97,30 @@ pub(super) fn describe(plan: &Plan, cluster: Cluster) -> Result<Edited, String> 
         ..plan.comparison.clone()
     };
     comparison.use_source(Source::Cluster(cluster), Layout::default());
-    keeping_valid_values(comparison)
+    naming_lost_settings(&plan.comparison, comparison)
+}
+
+/// Plans an edited comparison, and warns of the visitor's own settings that a change of the cluster has removed.
+fn naming_lost_settings(old: &Comparison, new: Comparison) -> Result<Edited, String> {
+    let held = old.held.iter().filter(|held| !new.held.contains(held));
+    let mut lost: Vec<&str> = held.map(|(knob, _)| knob.title).collect();
+    if old.loss_percent.is_some() && new.loss_percent.is_none() {
+        lost.push("Message loss");
+    }
+    if old.knob != new.knob && old.values != old.question.first_values(&old.knob) {
+        lost.push(old.knob.title);
+    }
+    let has_lost = !lost.is_empty() && old.question.source != new.question.source;
+    let mut edited = keeping_valid_values(new)?;
+    if has_lost {
+        let sentence = format!(
+            "These settings do not carry over to this cluster: {}.",
+            lost.join(", ")
+        );
+        let sentences: Vec<String> = edited.warning.into_iter().chain([sentence]).collect();
+        edited.warning = Some(sentences.join(" "));
+    }
+    Ok(edited)
 }
 
 /// The comparison of a subject as the visitor left it, on the cluster that the page shows now.
@@ -130,7 +171,7 @@ fn with_shipped_fanout(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-fn read_file(text: &str) -> Result<Source, String> {
+fn read_file(text: &str) -> Result<Saved, String> {
     // The page has cut a large file short, so the parser would report a wrong size.
     if text.len() > Scenario::MAX_BYTES {
         return Err(format!(
@@ -138,7 +179,8 @@ fn read_file(text: &str) -> Result<Source, String> {
             Scenario::MAX_BYTES >> 20
         ));
     }
-    runnable(Source::parse(text).map_err(|error| error.to_string())?)
+    let Saved { source, setup } = Saved::parse(text).map_err(|error| error.to_string())?;
+    runnable(source).map(|source| Saved { source, setup })
 }
 
 fn choose(

@@ -4,6 +4,7 @@
 
 use std::str::FromStr;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use quorate_base::Micros;
 use quorate_sim::Scenario;
 use quorate_sim::measure::{Change, Cluster, Question, Run, Source, Subject};
@@ -17,6 +18,15 @@ use crate::shared::speed::Speed;
 /// The wall-clock time in which the laboratory should play a measured period.
 const WATCHING_TIME: Micros = Micros::from_secs(15);
 
+/// The characters that are encoded in a parameter's value. The others separate its parts, or are usual in them.
+const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'/')
+    .remove(b':')
+    .remove(b',')
+    .remove(b'.')
+    .remove(b'-')
+    .remove(b'_');
+
 /// `own_fragment` is the visitor's scenario, already encoded.
 pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> String {
     let Comparison {
@@ -25,10 +35,7 @@ pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> Stri
     let has_real_metrics = comparison.offers_metrics() && comparison.metrics == Metrics::Real;
     let parameters = [
         ("compare", Some(comparison.knob.path.to_owned())),
-        (
-            "values",
-            Some(comparison.values.join(",").replace('%', "%25")),
-        ),
+        ("values", Some(comparison.values.join(","))),
         ("set", held(comparison)),
         ("nodes", layout.nodes.map(|nodes| nodes.to_string())),
         ("regions", layout.is_one_region.then(|| "1".into())),
@@ -59,11 +66,9 @@ pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> Stri
         ),
     ];
     let mut parts = vec![comparison.subject().name().to_owned()];
-    parts.extend(
-        parameters
-            .into_iter()
-            .filter_map(|(name, value)| Some(format!("{name}={}", value?))),
-    );
+    parts.extend(parameters.into_iter().filter_map(|(name, value)| {
+        Some(format!("{name}={}", utf8_percent_encode(&value?, ENCODED)))
+    }));
     parts.join("&")
 }
 
@@ -73,7 +78,7 @@ fn held(comparison: &Comparison) -> Option<String> {
     let parts: Vec<String> = held
         .map(|(knob, value)| format!("{}:{value}", knob.path))
         .collect();
-    (!parts.is_empty()).then(|| parts.join(",").replace('%', "%25"))
+    (!parts.is_empty()).then(|| parts.join(","))
 }
 
 /// The subject that a fragment starts with.
@@ -94,9 +99,10 @@ pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
     {
         return Err("its end is missing".into());
     }
-    let parameters: Vec<(&str, &str)> = parameters
+    let parameters: Vec<(&str, String)> = parameters
         .into_iter()
         .map(|parameter| parameter.split_once('=').unwrap_or((parameter, "")))
+        .map(|(name, value)| (name, percent_decode_str(value).decode_utf8_lossy().into()))
         .collect();
     // The cluster decides which settings and values the other parameters may name.
     let source = source(&parameters)?;
@@ -106,7 +112,7 @@ pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
         comparison.metrics = Metrics::Perfect;
     }
     for (name, value) in parameters {
-        if set(&mut comparison, name, value).is_none() {
+        if set(&mut comparison, name, &value).is_none() {
             let name: String = name.chars().take(20).collect();
             return Err(format!("the part “{name}” is damaged"));
         }
@@ -121,7 +127,7 @@ pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
 }
 
 /// Reads the cluster that the parameters name.
-fn source(parameters: &[(&str, &str)]) -> Result<Source, String> {
+fn source(parameters: &[(&str, String)]) -> Result<Source, String> {
     let mut sources = parameters
         .iter()
         .filter(|(name, _)| matches!(*name, "cluster" | "scenario"));
@@ -156,15 +162,13 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
             comparison.held.retain(|(held, _)| *held != knob);
         }
         "values" => {
-            let values: Vec<String> = value
-                .split(',')
-                .map(|value| value.replace("%25", "%"))
-                .collect();
-            let is_valid = values.len() <= MAX_VALUES && values.iter().all(|value| is_plain(value));
+            let values: Vec<String> = value.split(',').map(String::from).collect();
+            let is_valid =
+                values.len() <= MAX_VALUES && values.iter().all(|value| comparison.can_have(value));
             comparison.values = is_valid.then_some(values)?;
         }
         "set" => {
-            for part in value.replace("%25", "%").split(',') {
+            for part in value.split(',') {
                 let (path, value) = part.split_once(':').filter(|(_, value)| is_plain(value))?;
                 let mut knobs = comparison.holdable().into_iter();
                 let knob = knobs.find(|knob| knob.path == path)?;
@@ -222,18 +226,6 @@ fn to_laboratory(subject: Subject, scenario: &Scenario, speed: Speed, caption: &
         scenario.to_full_fragment(),
         speed.stop(),
         subject.name(),
-        percent_encoded(caption),
+        utf8_percent_encode(caption, NON_ALPHANUMERIC),
     )
-}
-
-/// Encodes text for a parameter of a link.
-fn percent_encoded(text: &str) -> String {
-    let encode = |byte: u8| {
-        if byte.is_ascii_alphanumeric() {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    text.bytes().map(encode).collect()
 }

@@ -2,7 +2,7 @@
 //!
 //! Every figure comes from [`quorate_sim::measure`], so the page and the command line agree.
 //!
-//! - `comparison` is the one value that determines the page, and `link` is its form in an address.
+//! - `comparison` is the one value that determines the page, `link` is its form in an address, and `saved` in a file.
 //! - `plan` derives the scenarios from it, `menus` the drop-downs, and `edits` changes it.
 //! - `description` is the form for the visitor's own cluster.
 //! - `schedule` keeps the results and the jobs, and [`runner`] carries out a job.
@@ -17,6 +17,7 @@ mod menus;
 mod plan;
 pub mod protocol;
 pub mod runner;
+mod saved;
 mod schedule;
 pub mod swarm;
 #[cfg(test)]
@@ -24,7 +25,7 @@ mod tests;
 mod text;
 mod view;
 
-use quorate_sim::measure::{self, Source, Subject};
+use quorate_sim::measure::{self, Saved, Subject};
 
 use crate::shared::format;
 use comparison::Selection;
@@ -51,6 +52,8 @@ pub struct Session {
     is_stopped: bool,
     /// Whether the visitor has asked for the CSV file, and its runs are still missing.
     awaits_csv: bool,
+    /// Says that the saved CSV file lacks runs. It stays until the comparison changes, or another file is saved.
+    csv_note: Option<String>,
 }
 
 #[derive(Debug)]
@@ -70,6 +73,7 @@ impl Default for Session {
             problem: None,
             is_stopped: false,
             awaits_csv: false,
+            csv_note: None,
         }
     }
 }
@@ -118,7 +122,7 @@ impl Session {
 
     fn open(&mut self, fragment: String) {
         (self.problem, self.refused_link, self.is_stopped) = (None, None, false);
-        self.awaits_csv = false;
+        (self.awaits_csv, self.csv_note) = (false, None);
         self.draft.is_open = false;
         self.earlier.keep(&self.plan.comparison);
         match link::read(&fragment).and_then(Plan::new) {
@@ -178,7 +182,7 @@ impl Session {
         self.problem = edited.warning;
         self.refused_link = None;
         self.is_stopped = false;
-        self.awaits_csv = false;
+        (self.awaits_csv, self.csv_note) = (false, None);
     }
 
     fn select(&mut self, row: usize, pick: Pick) {
@@ -215,17 +219,18 @@ impl Session {
             reply.view.csv_note = Some(note.into());
             return;
         }
-        self.awaits_csv = false;
+        (self.awaits_csv, self.csv_note) = (false, None);
         let rows = self.schedule.rows(&self.plan);
         let mut name = self.plan.comparison.subject().slug().to_owned();
         if !is_complete {
             let count = rows.iter().map(|row| row.runs().len() as u64).sum();
             let count = format::thousands(count);
-            reply.view.csv_note = Some(format!(
-                "The CSV file has only the {count} runs that have finished."
+            self.csv_note = Some(format!(
+                "The CSV file has only the {count} runs that had finished."
             ));
             name += "-incomplete";
         }
+        reply.view.csv_note.clone_from(&self.csv_note);
         reply.file = Some(Download {
             name: name + ".csv",
             text: measure::csv(&rows),
@@ -233,13 +238,8 @@ impl Session {
     }
 
     fn cluster_file(&mut self) -> Option<Download> {
-        let question = &self.plan.comparison.question;
-        // The command applies its changes to the visitor's scenario, so that one is saved as it came.
-        let json = match &question.source {
-            Source::Scenario(own) => Ok(own.to_json()),
-            Source::BuiltIn | Source::Cluster(_) => question.to_json(),
-        };
-        match json {
+        let comparison = &self.plan.comparison;
+        match Saved::to_json(&comparison.question.source, &saved::setup(comparison)) {
             Ok(text) => Some(Download {
                 name: CLUSTER_FILE.into(),
                 text,
@@ -270,6 +270,7 @@ impl Session {
             link_problem: refused.map(|link| link.message.clone()),
             problem: self.problem.clone(),
             is_stopped: self.is_stopped,
+            csv_note: self.csv_note.clone(),
             form: self.draft.form(),
             ..view::describe(&self.plan, &self.schedule.rows(&self.plan))
         }

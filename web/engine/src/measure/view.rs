@@ -22,8 +22,9 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
     // An answer from some of the runs could be wrong.
     let verdict = (finished == total).then(|| verdict(plan, results));
     let axis = Axis::of(subject.measures()[0], results);
+    let percent = percentile(comparison, results, finished == total);
     let mut rows: Vec<Row> = (results.iter().enumerate())
-        .map(|(index, result)| row(comparison, index, result, &axis))
+        .map(|(index, result)| row(comparison, index, result, &axis, percent))
         .collect();
     if let Some(verdict) = &verdict {
         mark_rows(&mut rows, results, verdict);
@@ -42,12 +43,12 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
         progress: verdict.is_none().then_some(progress),
         headline: verdict
             .as_ref()
-            .map_or(subject.question(), |verdict| &verdict.headline)
+            .map_or(subject.question(), |verdict| verdict.split_headline().0)
             .into(),
         more_runs: verdict
             .as_ref()
             .and_then(|verdict| more_runs(comparison, verdict)),
-        details: verdict.map_or_default(|verdict| verdict.details),
+        details: verdict.as_ref().map_or_default(details),
         assumptions: plan.assumptions.clone(),
         held: comparison
             .held
@@ -57,7 +58,7 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
         summary: description::summary(comparison),
         laboratory: plan.laboratory.clone(),
         is_table: comparison.is_table,
-        titles: titles(comparison),
+        titles: titles(comparison, percent),
         ticks: axis.ticks(),
         selected: selection.and_then(|selection| selected(plan, results, selection)),
         menus: plan
@@ -79,6 +80,23 @@ fn verdict(plan: &Plan, results: &[measure::Row]) -> Verdict {
     Verdict::explained(results, &scenarios)
 }
 
+/// The sentences after the page's headline. What qualifies that comes first, because the page shows it right below.
+fn details(verdict: &Verdict) -> Vec<String> {
+    let qualification = Some(verdict.split_headline().1).filter(|text| !text.is_empty());
+    let all = qualification.into_iter().map(String::from);
+    all.chain(verdict.details.iter().cloned()).collect()
+}
+
+/// The percentile to show. Until all runs have finished, it is the one that they will support if all of them count.
+fn percentile(comparison: &Comparison, results: &[measure::Row], is_complete: bool) -> u32 {
+    if is_complete {
+        // The median has its own column, so this one stays empty if there are too few runs for more.
+        measure::shared_percentile(results).max(90)
+    } else {
+        measure::highest_percentile(usize::try_from(comparison.runs).unwrap_or(usize::MAX))
+    }
+}
+
 /// The number of runs that the verdict asks for, or the nearest that the page offers.
 fn more_runs(comparison: &Comparison, verdict: &Verdict) -> Option<u64> {
     let wanted = verdict.more_seeds?;
@@ -86,9 +104,9 @@ fn more_runs(comparison: &Comparison, verdict: &Verdict) -> Option<u64> {
     (offered > comparison.runs).then_some(offered)
 }
 
-fn titles(comparison: &Comparison) -> Titles {
+fn titles(comparison: &Comparison, percent: u32) -> Titles {
     let measures = comparison.subject().measures();
-    let tail = format!("p{}", comparison.percentile());
+    let tail = format!("p{percent}");
     let others = measures[1..].iter().map(|measure| measure.title());
     let table = ["Runs", "Median", "Confidence interval", &tail, "Worst"]
         .into_iter()
@@ -102,7 +120,13 @@ fn titles(comparison: &Comparison) -> Titles {
     }
 }
 
-fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis) -> Row {
+fn row(
+    comparison: &Comparison,
+    index: usize,
+    result: &measure::Row,
+    axis: &Axis,
+    percent: u32,
+) -> Row {
     let measures = comparison.subject().measures();
     let first = measures[0];
     let figure = |measure: Measure, value: Option<f64>| {
@@ -122,7 +146,7 @@ fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis
     let beyond = dots.iter().filter(|dot| dot.at.is_none()).count() - never;
     // The median says so if there was no failover, and the other statistics of that time stay empty.
     let has_spread = !result.lacks_failover();
-    let tail = result.percentile(first, comparison.percentile());
+    let tail = result.percentile(first, percent);
     let tail = tail.filter(|_| has_spread);
     let median = figure(first, result.median(first));
     let worst = result.worst(first).filter(|_| has_spread);

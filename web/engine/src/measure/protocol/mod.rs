@@ -126,7 +126,7 @@ pub enum MenuKind {
 pub enum Export {
     /// A file with a row for each run. It waits for the runs, unless the visitor has stopped them.
     Csv,
-    /// The visitor's own cluster, as a scenario file.
+    /// The visitor's own cluster and the comparison on it, as a scenario file.
     Cluster,
 }
 
@@ -198,7 +198,7 @@ pub struct View {
     pub subject: Subject,
     /// The question of each subject.
     pub questions: Vec<String>,
-    /// The answer, or the question while runs are missing.
+    /// The first sentence of the answer, or the question while runs are missing.
     pub headline: String,
     /// The further sentences of the answer. There are none while runs are missing.
     pub details: Vec<String>,

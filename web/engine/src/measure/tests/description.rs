@@ -10,11 +10,11 @@ use crate::measure::protocol::{Edit, Export, MenuKind, Request};
 use crate::shared::subject::Subject;
 
 impl Page {
-    fn describe(&mut self, step: Describe) {
+    pub(super) fn describe(&mut self, step: Describe) {
         self.ask(Request::Describe(step));
     }
 
-    fn set(&mut self, field: Field, text: &str) {
+    pub(super) fn set(&mut self, field: Field, text: &str) {
         let text = text.into();
         self.describe(Describe::Set { field, text });
     }
@@ -130,6 +130,61 @@ fn an_error_in_a_field_that_is_no_longer_shown_blocks_nothing() {
     page.set(Field::Fault, "kill");
     page.describe(Describe::Submit);
     assert!(page.cluster().contains("fault:kill"));
+}
+
+#[test]
+fn regions_can_swap_their_names() {
+    let mut page = Page::open("elections");
+    page.describe(Describe::Open);
+    page.set(Field::Name(0), "europe");
+    page.describe(Describe::Submit);
+    assert!(page.form().problems[0].contains("region 1 is also called “europe”"));
+    page.set(Field::Name(2), "east");
+    assert_eq!(page.form().problems, [""; 0]);
+    page.describe(Describe::Submit);
+    assert!(page.cluster().starts_with("europe:2,west:2,east:1/"));
+}
+
+#[test]
+fn removing_a_region_keeps_the_entries_of_the_others_and_says_what_has_moved() {
+    let mut page = Page::open("elections");
+    page.describe(Describe::Open);
+    page.set(Field::Name(2), "a/b");
+    page.set(Field::Ping(0, 2), "far");
+    page.set(Field::Ping(0, 1), "near");
+    page.set(Field::Leader, "west");
+    page.describe(Describe::RemoveRegion(1));
+    let text = |field| &*page.form().input(field).unwrap().text;
+    assert_eq!(
+        [Field::Name(1), Field::Ping(0, 1)].map(text),
+        ["a/b", "far"]
+    );
+    let [name, ping, leader] = &page.form().problems[..] else {
+        panic!("{:?}", page.form().problems);
+    };
+    assert!(
+        name.starts_with("Name of region 2: ")
+            && ping.starts_with("Ping time between east and europe: ")
+    );
+    assert_eq!(
+        leader,
+        "Leader’s region: west was removed, so it is now “any”."
+    );
+    page.describe(Describe::Submit);
+    assert!(page.view.form.is_some());
+}
+
+#[test]
+fn a_setting_that_another_cluster_loses_is_named() {
+    let mut page = described();
+    page.choose(MenuKind::Hold, "Pre-vote");
+    page.choose(MenuKind::Cluster, "3 nodes in one region");
+    assert!(
+        page.view
+            .problem
+            .unwrap()
+            .ends_with("this cluster: Pre-vote.")
+    );
 }
 
 #[test]

@@ -94,7 +94,10 @@ fn a_link_keeps_your_cluster_and_the_dot_and_says_if_it_is_cut_short() {
             .command
             .starts_with("quorate run cluster.json --measure elections --seeds 100 ")
     );
-    assert_eq!(reply.file.unwrap().text, text);
+    assert_eq!(
+        Scenario::parse(&reply.file.unwrap().text),
+        Scenario::parse(&text)
+    );
 
     for length in (1..link.len()).filter(|length| *length != "elections".len()) {
         assert!(link::read(&link[..length]).is_err(), "{}", &link[..length]);

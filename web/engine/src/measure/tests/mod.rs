@@ -2,6 +2,7 @@
 
 mod description;
 mod links;
+mod saved;
 
 use quorate_base::Micros;
 use quorate_sim::Scenario;
@@ -183,6 +184,16 @@ fn close_rows_offer_more_seeds_and_keep_the_finished_ones() {
 }
 
 #[test]
+fn the_percentile_is_one_that_the_runs_with_a_failover_support() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    page.invent(|run, _| run.values[0] = f64::from(run.seed() <= 20));
+    assert_eq!(
+        (&*page.view.titles.tail, &*page.view.rows[0].tail),
+        ("p95", "1.00 s")
+    );
+}
+
+#[test]
 fn equal_rows_have_no_winner_and_need_no_more_seeds() {
     let mut page = Page::open(TWO_TIMEOUTS);
     page.invent(|_, _| {});
@@ -207,8 +218,14 @@ fn the_csv_file_waits_for_all_runs_or_says_that_it_lacks_some() {
     );
 
     page.type_value(0, "500 ms");
-    page.ask(Request::ToggleStopped);
     page.ask(Request::Export(Export::Csv));
+    page.ask(Request::ToggleStopped);
+    // A runner may still answer after Stop.
+    page.ask(Request::Finished(Batch {
+        number: 0,
+        runs: Vec::new(),
+        error: None,
+    }));
     assert_eq!(page.file.unwrap().name, "failover-incomplete.csv");
     assert!(page.view.csv_note.unwrap().contains("only the 100 runs"));
 }
@@ -295,7 +312,11 @@ fn a_refused_edit_says_why_and_changes_nothing() {
             "0.4 s",
             "Election timeout: 0.4 s is in the comparison already.",
         ),
-        ("0,5 s", "Election timeout: type one value without a comma."),
+        (
+            "0,4 s",
+            "Election timeout: 0.4 s is in the comparison already.",
+        ),
+        ("1s,2s", "Election timeout: type one value"),
         ("1s&runs=20", "Election timeout: type one value"),
         ("0 ms", "Election timeout: “0 ms” does not work"),
     ] {
