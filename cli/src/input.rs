@@ -155,7 +155,7 @@ pub(crate) fn described_scenario(name: &str) -> Result<(Answer, Option<Saved>), 
         return Err(Failure::UnknownScenario(name.into()));
     }
     let (label, text) = link_or_file(name)?;
-    let answer = match Answer::parse(&text) {
+    let answer = match parse_answer(&text) {
         // The error of the JSON parser has a position.
         Err(AnswerError::NoLink) => (Scenario::parse(&text).map(Answer::from))
             .map_err(|error| Failure::Scenario(name.into(), error))?,
@@ -177,7 +177,27 @@ pub(crate) fn described_scenario(name: &str) -> Result<(Answer, Option<Saved>), 
 /// Reads an exercise or an answer to one: a link, or a file with a link or a scenario.
 pub(crate) fn answer(name: &str) -> Result<Answer, Failure> {
     let (label, text) = link_or_file(name)?;
-    Answer::parse(&text).map_err(|error| Failure::Answer(label.into(), error))
+    parse_answer(&text).map_err(|error| Failure::Answer(label.into(), error))
+}
+
+/// Reads a scenario, or a link in a text that a learning platform may have turned into HTML.
+fn parse_answer(text: &str) -> Result<Answer, AnswerError> {
+    /// What editors insert so that a long link can wrap: a tag, a soft hyphen and a space without width.
+    const WRAPS: [&str; 5] = ["<wbr>", "<wbr/>", "<wbr />", "\u{ad}", "\u{200b}"];
+    const BREAKS: [&str; 3] = ["<br>", "<br/>", "<br />"];
+    if text.trim_start().starts_with('{') {
+        return Answer::parse(text);
+    }
+    // A platform may escape again what its editor has escaped.
+    let once = html_escape::decode_html_entities(text);
+    let mut plain = html_escape::decode_html_entities(&once).into_owned();
+    for wrap in WRAPS {
+        plain = plain.replace(wrap, "");
+    }
+    for tag in BREAKS {
+        plain = plain.replace(tag, "\n");
+    }
+    Answer::parse(&plain)
 }
 
 /// Returns what an error calls this argument, and its text.

@@ -182,8 +182,6 @@ fn grade_answers(name: &str, arguments: &RunArguments) -> Result<ExitCode, Failu
         ));
     }
     let trace = load.as_ref().map(|load| &load.trace);
-    // A wrong trace is the teacher's mistake, and must not make every answer unreadable.
-    World::new(scenario, trace, Recording::Off).map_err(Failure::SetUp)?;
     let names: Vec<_> = once(&arguments.scenario)
         .chain(&arguments.answers)
         .collect();

@@ -3,6 +3,7 @@
 use quorate_base::Micros;
 
 use super::Exercise;
+use super::links::{self, Found};
 use crate::fragment::{FragmentError, parse_seconds};
 use crate::scenario::{Opened, Scenario, ScenarioError};
 
@@ -13,6 +14,8 @@ pub struct Answer {
     pub scenario: Scenario,
     /// The moment of a link. A file has none, and is judged at the end of its run.
     pub moment: Option<Micros>,
+    /// Whether it was read from a link.
+    pub is_from_link: bool,
     /// Whether the laboratory runs it with an injected bug.
     pub has_bug: bool,
     /// The exercise from which the laboratory says that it began. Its sender can have changed that.
@@ -28,6 +31,12 @@ pub enum AnswerError {
     /// The text contains different links.
     #[error("there are several links; keep only one")]
     SeveralLinks,
+    /// The link has a gap, after which it goes on.
+    #[error("the link is split by a space or a line break; join its parts")]
+    Split,
+    /// The link has no moment, although the goal is judged at one.
+    #[error("the link has no moment (`&t=`), so its end is missing; ask for the whole link")]
+    NoMoment,
     /// The link has actions outside its scenario, as releases up to 0.7.0 wrote them.
     #[error("the link is from an earlier release; open it in the laboratory, and share it again")]
     EarlierRelease,
@@ -55,18 +64,45 @@ impl Answer {
             let moment = None;
             return Ok(Self { moment, ..answer });
         }
-        let mut links = text.split_whitespace().filter_map(fragment);
-        let link = links.next().ok_or(AnswerError::NoLink)?;
-        if links.any(|other| other != link) {
+        let found = links::find(text);
+        // A web page may show the beginning of a link, and have all of it as the target.
+        let is_label = |label: &Found| {
+            let is_longer = |link: &Found| {
+                link.fragment.len() > label.fragment.len()
+                    && link.fragment.starts_with(label.fragment)
+            };
+            label.is_abbreviated() && found.iter().any(is_longer)
+        };
+        let mut links = found.iter().filter(|link| !is_label(link));
+        let first = links.next().ok_or(AnswerError::NoLink)?;
+        if links.any(|other| other.fragment != first.fragment) {
             return Err(AnswerError::SeveralLinks);
         }
+        if found.iter().any(Found::is_split) {
+            return Err(AnswerError::Split);
+        }
+        let link = first.fragment;
         let (scenario, parameters) = link.split_once('&').unwrap_or((link, ""));
-        Self::with(Scenario::from_fragment(scenario)?, parameters)
+        let mut answer = Self::with(Scenario::from_fragment(scenario)?, parameters)?;
+        answer.is_from_link = true;
+        Ok(answer)
+    }
+
+    /// Checks that the answer says when to judge it. The laboratory writes that into every link that it copies.
+    ///
+    /// # Errors
+    ///
+    /// Fails for a link without a moment, unless the exercise is judged on the whole run.
+    pub fn check_moment(&self, exercise: &Exercise) -> Result<(), AnswerError> {
+        if self.is_from_link && self.moment.is_none() && !exercise.goal().needs_whole_run() {
+            return Err(AnswerError::NoMoment);
+        }
+        Ok(())
     }
 
     /// Returns whether a word is a link, as opposed to the name of a file.
     pub fn is_link(word: &str) -> bool {
-        fragment(word).is_some()
+        !links::find(word).is_empty()
     }
 
     /// Returns the exercise that the laboratory shows for this link or file.
@@ -101,19 +137,9 @@ impl From<Scenario> for Answer {
         Self {
             scenario,
             moment: None,
+            is_from_link: false,
             has_bug: false,
             origin: None,
         }
-    }
-}
-
-/// Returns the fragment of a word that is a link, without the brackets and quotes that mail programs put around it.
-fn fragment(word: &str) -> Option<&str> {
-    /// Every encoded scenario is longer. A word such as `v1.json` is not.
-    const SHORTEST: usize = 32;
-    let word = word.trim_end_matches(['>', ')', '"', '\'', ',', '.']);
-    match word.find("#v1.") {
-        Some(at) => Some(&word[at + 1..]),
-        None => Some(word).filter(|word| word.starts_with("v1.") && word.len() > SHORTEST),
     }
 }

@@ -14,7 +14,7 @@ use crate::values::element_path;
 use crate::world::World;
 use crate::writes::{self, Write};
 
-/// The most nodes that a finding lists as open.
+/// The most groups of nodes that a finding lists as open, and the number of nodes that it names of a large group.
 const LISTED_NODES: usize = 3;
 
 /// The values of a finished run. A measure has none if nothing happened that it is about.
@@ -22,6 +22,35 @@ pub(super) type Values = [(Measure, Option<f64>)];
 
 /// What the run has instead of what a condition wants.
 type Check = Result<(), String>;
+
+const HAVE: [&str; 2] = ["has", "have"];
+const BE: [&str; 2] = ["is", "are"];
+
+/// What keeps a node from meeting a condition, as the end of a sentence about one or several nodes.
+#[derive(PartialEq)]
+struct Fact {
+    /// The singular and the plural.
+    verb: [&'static str; 2],
+    rest: String,
+}
+
+impl Fact {
+    fn new(verb: [&'static str; 2], rest: &str) -> Self {
+        let rest = rest.into();
+        Self { verb, rest }
+    }
+
+    fn about(&self, nodes: &[NodeId]) -> String {
+        let verb = self.verb[usize::from(nodes.len() > 1)];
+        let subject = match nodes.split_at_checked(LISTED_NODES) {
+            Some((named, others @ [_, _, ..])) => {
+                format!("{} and {} more", names(named).join(", "), others.len())
+            }
+            _ => list(nodes),
+        };
+        format!("{subject} {verb} {}", self.rest)
+    }
+}
 
 impl Condition {
     /// Returns the subject whose view shows the condition.
@@ -41,18 +70,23 @@ impl Condition {
             Self::Leader { leader } => format!("{leader} leads"),
             Self::Committed { committed } => format!("write {committed} is committed"),
             Self::Lost { lost } => format!("write {lost} is lost"),
-            Self::Holds { holds, nodes } => format!("“{holds}” is on {}", list(nodes)),
-            Self::Lacks { lacks, nodes } => format!("“{lacks}” is absent from {}", list(nodes)),
-            Self::Tombstones { tombstones, nodes } => {
-                let each = if nodes.len() > 1 { "each of " } else { "" };
-                let count = counted(*tombstones, "tombstone");
-                format!("{count} on {each}{}", list(nodes))
-            }
+            Self::Holds { holds, nodes } => have(nodes, &format!("“{holds}”")),
+            Self::Lacks { lacks, nodes } => match &nodes[..] {
+                [] => format!("no node has “{lacks}”"),
+                [node] => format!("{node} does not have “{lacks}”"),
+                _ => format!("{} do not have “{lacks}”", list(nodes)),
+            },
+            Self::Tombstones { tombstones, nodes } => match &nodes[..] {
+                [] if tombstones.at_most == Some(0) => "no node has a tombstone".into(),
+                [] | [_] => have(nodes, &counted(*tombstones, "tombstone")),
+                _ if tombstones.at_most == Some(0) => have(nodes, "no tombstones"),
+                _ => have(nodes, &counted(*tombstones, "tombstone")) + " each",
+            },
             Self::Fleet { fleet } => format!("the fleet has {}", counted(*fleet, "node")),
             Self::Limit { measure, at_most } => {
                 let (_, measure) = find_measure(measure);
-                let title = measure.title().to_lowercase();
-                format!("{title}: at most {}", measure.format(*at_most))
+                let limit = measure.format(*at_most);
+                format!("the {} is at most {limit}", measure.noun())
             }
             Self::Violated { violated } => {
                 format!(
@@ -76,14 +110,16 @@ impl Condition {
             }
             Self::Lost { lost } => check_write(world, lost, is_lost),
             Self::Holds { holds, nodes } => check_stores(world, nodes, &|store| {
-                require(store.is_live_under(&element_path(holds)), "lacks it")
+                let has_it = store.is_live_under(&element_path(holds));
+                (!has_it).then(|| Fact::new(["lacks", "lack"], "it"))
             }),
             Self::Lacks { lacks, nodes } => check_stores(world, nodes, &|store| {
-                require(!store.is_live_under(&element_path(lacks)), "holds it")
+                let has_it = store.is_live_under(&element_path(lacks));
+                has_it.then(|| Fact::new(HAVE, "it"))
             }),
             Self::Tombstones { tombstones, nodes } => check_stores(world, nodes, &|store| {
                 let count = removals(store).len();
-                require(tombstones.admits(count, count), &format!("has {count}"))
+                (!tombstones.admits(count, count)).then(|| Fact::new(HAVE, &count.to_string()))
             }),
             Self::Fleet { fleet } => check_fleet(world, *fleet),
             Self::Violated { violated } => {
@@ -116,20 +152,25 @@ fn find_measure(name: &str) -> (Subject, Measure) {
 fn check_limit(measure: Measure, at_most: f64, values: &Values) -> (bool, String) {
     match values.iter().find(|(measured, _)| *measured == measure) {
         None => (false, "it needs the whole run".into()),
-        Some((_, None)) => (false, "the run has nothing to measure".into()),
-        Some((_, Some(value))) if value.is_infinite() => {
-            (false, "the cluster never recovers".into())
+        Some((_, None)) => (false, "there is nothing to measure".into()),
+        Some((_, Some(value))) if value.is_infinite() => match measure {
+            Measure::Agreement => (false, "an edit never reaches every replica".into()),
+            _ => (false, "the cluster never recovers".into()),
+        },
+        Some((_, Some(value))) => {
+            let (is_met, shown) = (*value <= at_most, measure.format(*value));
+            // Rounding must not make a value that exceeds the limit look equal to it.
+            if !is_met && shown == measure.format(at_most) {
+                return (false, format!("it is slightly more than {shown}"));
+            }
+            (is_met, format!("it is {shown}"))
         }
-        Some((_, Some(value))) => (
-            *value <= at_most,
-            format!("it is {}", measure.format(*value)),
-        ),
     }
 }
 
 /// A node can believe that it leads long after it has lost its majority, so its own role is not enough.
 fn check_leader(world: &World, id: NodeId) -> Check {
-    let node = running(world, id)?;
+    let node = running(world, id).map_err(|fact| fact.about(&[id]))?;
     let Some(raft) = node.raft().filter(|_| world.leader() == Some(id)) else {
         let other = world.leader().map(|other| format!("{other} leads"));
         return Err(other.unwrap_or_else(|| "no node leads".into()));
@@ -167,7 +208,7 @@ fn check_write(world: &World, letter: &str, is_wanted: fn(&Write) -> bool) -> Ch
 }
 
 /// Checks the store of each of these nodes. A node that does not run fails, because its disk may hold anything.
-fn check_stores(world: &World, nodes: &[NodeId], check: &dyn Fn(&Store) -> Check) -> Check {
+fn check_stores(world: &World, nodes: &[NodeId], check: &dyn Fn(&Store) -> Option<Fact>) -> Check {
     let has_started =
         |node: &&Node| !matches!(node.process, Process::Absent | Process::Starting { .. });
     let started = world.nodes.iter().filter(has_started).map(|node| node.id);
@@ -175,17 +216,22 @@ fn check_stores(world: &World, nodes: &[NodeId], check: &dyn Fn(&Store) -> Check
         [] => started.collect(),
         named => named.to_vec(),
     };
-    let check_node = |id: NodeId| {
-        let replica = running(world, id)?.replica.as_ref();
-        let replica = replica.ok_or_else(|| format!("{id} has no replica yet"))?;
-        check(replica.store()).map_err(|found| format!("{id} {found}"))
+    let fact_of = |id: NodeId| match running(world, id).map(|node| &node.replica) {
+        Ok(Some(replica)) => check(replica.store()),
+        Ok(None) => Some(Fact::new(HAVE, "no replica yet")),
+        Err(fact) => Some(fact),
     };
-    let mut open: Vec<String> = (nodes.into_iter())
-        .filter_map(|id| check_node(id).err())
-        .collect();
-    if open.len() > LISTED_NODES {
-        let more = open.drain(LISTED_NODES..).count();
-        open.push(format!("and {more} more"));
+    let mut groups: Vec<(Fact, Vec<NodeId>)> = Vec::new();
+    for (id, fact) in nodes.into_iter().filter_map(|id| Some((id, fact_of(id)?))) {
+        match groups.iter_mut().find(|(shared, _)| *shared == fact) {
+            Some((_, group)) => group.push(id),
+            None => groups.push((fact, vec![id])),
+        }
+    }
+    let listed = groups.iter().take(LISTED_NODES);
+    let mut open: Vec<_> = listed.map(|(fact, nodes)| fact.about(nodes)).collect();
+    if groups.len() > LISTED_NODES {
+        open.push("and so on".into());
     }
     require(open.is_empty(), &open.join(", "))
 }
@@ -205,11 +251,11 @@ fn check_fleet(world: &World, bound: Bound) -> Check {
     require(bound.admits(serving, all), &found)
 }
 
-fn running(world: &World, id: NodeId) -> Result<&Node, String> {
+fn running(world: &World, id: NodeId) -> Result<&Node, Fact> {
     match world.nodes.iter().find(|node| node.id == id) {
         Some(node) if node.can_step() => Ok(node),
-        Some(node) if node.is_up() => Err(format!("{id} is paused")),
-        _ => Err(format!("{id} is not running")),
+        Some(node) if node.is_up() => Err(Fact::new(BE, "paused")),
+        _ => Err(Fact::new(BE, "not running")),
     }
 }
 
@@ -222,9 +268,17 @@ fn counted(bound: Bound, noun: &str) -> String {
     format!("{bound} {noun}{}", if is_one { "" } else { "s" })
 }
 
+fn have(nodes: &[NodeId], what: &str) -> String {
+    let verb = HAVE[usize::from(nodes.len() > 1)];
+    format!("{} {verb} {what}", list(nodes))
+}
+
+fn names(nodes: &[NodeId]) -> Vec<String> {
+    nodes.iter().map(ToString::to_string).collect()
+}
+
 fn list(nodes: &[NodeId]) -> String {
-    let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
-    match names.split_last() {
+    match names(nodes).split_last() {
         None => "every node".into(),
         Some((last, [])) => last.clone(),
         Some((last, others)) => format!("{} and {last}", others.join(", ")),

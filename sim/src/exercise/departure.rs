@@ -2,10 +2,12 @@
 //!
 //! It compares everything that determines a run, so a new field of a scenario is fixed unless a goal allows it.
 
+use quorate_autoscale::Strategy;
 use quorate_base::Micros;
 use serde_json::Value;
 
 use super::Exercise;
+use super::settings::{POLICY, RANGES, SLIDERS, STARTUP, default_policy, slider_path};
 use crate::scenario::Scenario;
 use crate::scenario::action::{Action, Target, TimedAction};
 
@@ -20,14 +22,17 @@ impl Exercise {
         if answer.goal != self.scenario.goal {
             return Some("the answer has another goal than the exercise".into());
         }
-        self.changed_setting("", &self.scenario.settings(), &answer.settings())
-            .or_else(|| self.changed_action(&answer.actions))
+        let settings = answer.settings();
+        self.changed_setting("", &self.settings, &settings)
+            .filter(|_| !self.is_choice_of_policy(&answer, &settings))
+            .or_else(|| self.value_out_of_range(&answer, &settings))
+            .or_else(|| self.changed_action(&answer))
     }
 
     /// Says why an answer may not add this action at this time, if it may not.
     pub fn refusal(&self, at: Micros, action: &Action<Target>) -> Option<String> {
         let (kind, start) = (action.kind(), self.start());
-        if !self.goal().allows(kind) {
+        if !self.allows(kind) {
             return Some(format!("the exercise does not allow `{kind}`"));
         }
         if at < start {
@@ -42,8 +47,45 @@ impl Exercise {
         })
     }
 
+    /// Returns whether the answer may choose its policy, and has only allowed changes apart from that choice.
+    fn is_choice_of_policy(&self, answer: &Scenario, settings: &Value) -> bool {
+        let (strategy, mut chosen) = (answer.autoscale.strategy(), self.scenario.clone());
+        // The policy is told the time to boot when it is chosen, and the answer may have changed that before and after.
+        if let Strategy::Quorate(quorate) = strategy
+            && let start_up = quorate.settings().start_up
+            && self.allows(STARTUP)
+            && self
+                .range(STARTUP)
+                .is_some_and(|it| it.contains(start_up.0))
+        {
+            chosen.service.startup = start_up;
+        }
+        let Some(policy) = default_policy(strategy.kind(), &chosen) else {
+            return false;
+        };
+        // A policy without a slider may have a setting at the path of another policy's slider.
+        let is_tunable = slider_path(answer).is_some() || self.allows("/autoscale/strategy");
+        let is_default = policy.strategy() == strategy;
+        chosen.autoscale = policy;
+        self.allows(POLICY)
+            && (is_tunable || is_default)
+            && (self.changed_setting("", &chosen.settings(), settings)).is_none()
+    }
+
+    fn value_out_of_range(&self, answer: &Scenario, settings: &Value) -> Option<String> {
+        let applies = |path: &&str| !SLIDERS.contains(path) || slider_path(answer) == Some(*path);
+        let paths = RANGES.into_iter().map(|(path, _)| path);
+        paths.filter(applies).find_map(|path| {
+            let (range, value) = (self.range(path)?, settings.pointer(path)?.as_u64()?);
+            let (least, most) = (range.least, range.most);
+            (!range.contains(value)).then(|| {
+                format!("the exercise allows `{path}` only from {least} to {most}, not {value}")
+            })
+        })
+    }
+
     fn changed_setting(&self, path: &str, own: &Value, other: &Value) -> Option<String> {
-        if own == other || self.goal().allows(path) {
+        if own == other || self.allows(path) {
             return None;
         }
         match (own, other) {
@@ -68,9 +110,13 @@ impl Exercise {
         }
     }
 
-    fn changed_action(&self, actions: &[TimedAction]) -> Option<String> {
-        let mut own = self.scenario.actions.iter().peekable();
-        for timed in actions {
+    fn changed_action(&self, answer: &Scenario) -> Option<String> {
+        // A scripted timer is valid only for some election timeouts, so an answer with another timeout must omit it.
+        let fits = |own: &&TimedAction| {
+            !own.action.sets_timer() || answer.check_action(&own.action).is_ok()
+        };
+        let mut own = self.scenario.actions.iter().filter(fits).peekable();
+        for timed in &answer.actions {
             if own.next_if_eq(&timed).is_some() {
                 continue;
             }

@@ -13,7 +13,7 @@ use crate::{wire_enum, wire_struct};
 
 /// The time between two looks at the conditions while they must stay steady. Counting tombstones after every event
 /// would take too long in a large set.
-const LOOK_INTERVAL: Micros = Micros::from_millis(50);
+pub(super) const LOOK_INTERVAL: Micros = Micros::from_millis(50);
 
 /// Whether an answer meets the goal of an exercise, and why not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

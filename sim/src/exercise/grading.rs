@@ -6,8 +6,8 @@ use quorate_base::Micros;
 use quorate_traces::Trace;
 
 use super::conditions::broken;
-use super::grade::{asked_violations, judge, violation};
-use super::{Exercise, Grade};
+use super::grade::{LOOK_INTERVAL, asked_violations, judge, violation};
+use super::{Exercise, Grade, Outcome};
 use crate::measure::{Gauge, Measure, Subject};
 use crate::notice::Recording;
 use crate::scenario::{Condition, Scenario, ScenarioError};
@@ -23,6 +23,16 @@ enum State {
     Done(Grade),
 }
 
+/// When an answer is judged.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Moment {
+    At(Micros),
+    /// At the end of the run.
+    End,
+    /// As soon as it meets the goal from this time on, or else at the end.
+    From(Micros),
+}
+
 /// The runs of an answer: one for each measured subject, because meters share the world's tally, and one to judge.
 #[derive(Debug)]
 struct Runs {
@@ -31,14 +41,14 @@ struct Runs {
     finished_gauges: u64,
     values: Vec<(Measure, Option<f64>)>,
     world: World,
-    moment: Option<Micros>,
+    moment: Moment,
 }
 
 impl Grading {
     pub(super) fn new(
         exercise: &Exercise,
         answer: Scenario,
-        moment: Option<Micros>,
+        moment: Moment,
         trace: Option<&Arc<Trace>>,
     ) -> Result<Self, ScenarioError> {
         let goal = exercise.goal();
@@ -53,13 +63,21 @@ impl Grading {
             limits.any(|limit| limit.subject() == *subject)
         };
         let subjects = Subject::ALL.into_iter().filter(is_measured);
+        // An answer that may change the run could otherwise cut off a slow replica, instead of making it agree.
+        let waits_for_all = !goal.allow.is_empty();
+        let gauge = |subject| Gauge::new(subject, world.clone(), waits_for_all);
+        let moment = if goal.needs_whole_run() {
+            Moment::End
+        } else {
+            moment
+        };
         Ok(Self(State::Running(Box::new(Runs {
             exercise: exercise.clone(),
-            gauges: subjects.map(|it| Gauge::new(it, world.clone())).collect(),
+            gauges: subjects.map(gauge).collect(),
             finished_gauges: 0,
             values: Vec::new(),
             world,
-            moment: moment.filter(|_| !goal.needs_whole_run()),
+            moment,
         }))))
     }
 
@@ -105,7 +123,10 @@ impl Grading {
 impl Runs {
     fn end(&self) -> Micros {
         let until = self.world.scenario().until;
-        self.moment.map_or(until, |moment| moment.min(until))
+        match self.moment {
+            Moment::At(at) => at.min(until),
+            Moment::End | Moment::From(_) => until,
+        }
     }
 
     /// Processes one event. Returns false once the world is at the moment to judge.
@@ -122,18 +143,26 @@ impl Runs {
             return false;
         }
         let end = self.end();
-        let has_stepped = self.world.step_until(end);
-        if !has_stepped {
-            self.world.pass_time(end);
+        let stop = match self.moment {
+            Moment::From(look) => look.min(end),
+            Moment::At(_) | Moment::End => end,
+        };
+        if self.world.step_until(stop) {
+            return true;
         }
-        has_stepped
+        self.world.pass_time(stop);
+        if stop == end || judge(&self.exercise, &self.world, &[]).outcome == Outcome::Met {
+            return false;
+        }
+        self.moment = Moment::From(stop + LOOK_INTERVAL);
+        true
     }
 
     /// A violation that the goal does not ask for decides the grade. Those that it asks for end the run of a file.
     fn is_ended_by_violation(&self) -> bool {
         let (goal, world) = (self.exercise.goal(), &self.world);
         let has_all = || asked_violations(goal).all(|asked| broken(world).any(|it| it == asked));
-        world.is_violated()
-            && (violation(goal, world).is_some() || self.moment.is_none() && has_all())
+        let is_open_ended = !matches!(self.moment, Moment::At(_));
+        world.is_violated() && (violation(goal, world).is_some() || is_open_ended && has_all())
     }
 }

@@ -24,16 +24,20 @@ mod conditions;
 mod departure;
 mod grade;
 mod grading;
+mod links;
+pub mod settings;
 
 use std::sync::Arc;
 
 use quorate_base::Micros;
 use quorate_json::FieldError;
 use quorate_traces::Trace;
+use serde_json::Value;
 
 pub use answer::{Answer, AnswerError};
 pub use grade::{Finding, Grade, Outcome};
 pub use grading::Grading;
+use grading::Moment;
 
 use crate::scenario::{Goal, Scenario, ScenarioError};
 use crate::world::World;
@@ -42,6 +46,8 @@ use crate::world::World;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exercise {
     scenario: Scenario,
+    /// The scenario's settings as JSON, in which a goal's paths point.
+    settings: Value,
 }
 
 impl Exercise {
@@ -58,7 +64,8 @@ impl Exercise {
         scenario.check_goal()?;
         // The laboratory's answers have the times that the seed gives.
         let scenario = scenario.with_jitter_drawn();
-        Ok(Self { scenario })
+        let settings = scenario.settings();
+        Ok(Self { scenario, settings })
     }
 
     /// Returns the scenario with which every answer begins.
@@ -91,7 +98,18 @@ impl Exercise {
         moment: Option<Micros>,
         trace: Option<&Arc<Trace>>,
     ) -> Result<Grading, ScenarioError> {
-        Grading::new(self, answer, moment, trace)
+        Grading::new(self, answer, moment.map_or(Moment::End, Moment::At), trace)
+    }
+
+    /// Starts to grade the answer that changes nothing, at the first moment at which it meets the goal, if there is
+    /// one. An exercise that waiting solves must not be handed out.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `trace` does not match the exercise's load.
+    pub fn grading_of_waiting(&self, trace: Option<&Arc<Trace>>) -> Result<Grading, ScenarioError> {
+        let first = self.start().max(self.last_action());
+        Grading::new(self, self.scenario.clone(), Moment::From(first), trace)
     }
 
     /// Judges the present moment of a run. It trusts that the run's scenario has no [departure](Self::departure), and

@@ -18,8 +18,13 @@ pub(crate) struct Gauge {
 
 impl Gauge {
     /// Starts to measure a world that has not started. Like [`run`](super::run), it waits for a recovery.
-    pub(crate) fn new(subject: Subject, mut world: World) -> Self {
+    ///
+    /// With `waits_for_all`, the time to agree also counts the replicas that are cut off, paused or down.
+    pub(crate) fn new(subject: Subject, mut world: World, waits_for_all: bool) -> Self {
         let mut meter = meters::attach(subject, &mut world);
+        if waits_for_all {
+            meter.wait_for_all_replicas();
+        }
         meter.observe(&mut world);
         let limit = world.scenario().until + subject.patience(world.scenario());
         Self {

@@ -80,7 +80,7 @@ impl Measure {
     }
 
     /// Returns the measure's name within a sentence, after "the".
-    pub(super) const fn noun(self) -> &'static str {
+    pub(crate) const fn noun(self) -> &'static str {
         match self {
             Self::Agreement => "time to agree",
             Self::SyncTraffic => "sync traffic",

@@ -64,14 +64,14 @@ test("a teacher sets an exercise, and a student solves it from its link and star
   const student = await page.context().newPage();
   const [lab, card] = [await open(student, link), cardOf(student)];
   await expect(card).toContainText("Solve <b>this</b> *now*.");
-  await expect(card.getByRole("listitem")).toHaveText("Open n3 leads. n1 leads.");
+  await expect(card.getByRole("listitem")).toHaveText("Open n3 leads. At present, n1 leads.");
   await lab.node("n3").click();
   for (const name of ["Crash", "Partition", "Campaign", "Write a value"]) {
     await expect(button(student, name)).toBeHidden();
   }
   await student.keyboard.press("c");
   await expect(student.getByText("the exercise does not allow crash")).toBeVisible();
-  await button(student, "Transfer leadership to this node").click();
+  await button(student, "Transfer leadership").click();
   await expect(card.getByRole("status")).toContainText("Goal met");
 
   await button(student, "Pause").click();
@@ -79,14 +79,14 @@ test("a teacher sets an exercise, and a student solves it from its link and star
   await expect(card.getByRole("status")).toContainText("Goal met");
   await button(student, "Start over").click();
   await button(student, "Discard them").click();
-  await expect(card.getByRole("listitem")).toHaveText("Open n3 leads. n1 leads.");
+  await expect(card.getByRole("listitem")).toHaveText("Open n3 leads. At present, n1 leads.");
   expect(lab.complaints).toEqual([]);
 });
 
 test("an exercise about sets offers only its edits, and its card and form are accessible", async ({ page }) => {
   const lab = await open(page, "#merges");
   await setExercise(page, "tea", ["Add"]);
-  await expect(cardOf(page)).toContainText("n1 lacks it, n2 lacks it, n3 lacks it");
+  await expect(cardOf(page)).toContainText("n1, n2 and n3 lack it");
   await expect(lab.card("n1").getByRole("switch")).toBeDisabled();
   await expect(lab.card("n1").getByRole("button", { name: /^Remove/ })).toHaveCount(0);
   await expect(page.getByText("crash or isolate")).toBeHidden();
@@ -122,7 +122,7 @@ test("a limit is judged on the whole run after each move of the slider", async (
   await expect(lab.headline).toContainText("Your turn");
   await setExercise(page, "69 s", ["Move the policy's slider"]);
   const card = cardOf(page);
-  await expect(card).toContainText(/Not yet.*It is \d+ s/);
+  await expect(card).toContainText(/Not yet.*In this run, it is \d+ s/);
   await expect(page.getByRole("slider", { name: /Time to boot|Load/ })).toHaveCount(0);
   await card.getByRole("slider", { name: "Cooldown" }).fill("25");
   await expect(card.getByRole("status")).toContainText("Goal met");
@@ -132,7 +132,7 @@ test("a limit is judged on the whole run after each move of the slider", async (
   await expect(button(page, "Discard them")).toBeHidden();
   await button(page, "Start over").click();
   await button(page, "Discard them").click();
-  await expect(card).toContainText(/Not yet.*It is \d+ s/);
+  await expect(card).toContainText(/Not yet.*In this run, it is \d+ s/);
 });
 
 test("Start over returns to a captioned link, and another size asks before it drops own settings", async ({ page }) => {
@@ -148,4 +148,32 @@ test("Start over returns to a captioned link, and another size asks before it dr
   await expect(page.getByText("Watch n5")).toBeVisible();
   await page.goBack();
   await expect(lab.node("n1")).toHaveAccessibleName(/Crashed/);
+});
+
+test("an exercise that waiting solves is not set, and the form keeps its entries", async ({ page }) => {
+  await open(page, `${fragmentOf(SCENARIO)}&t=3&subject=elections`);
+  const dialog = await setExercise(page, "n1", ["Crash"]);
+  await expect(dialog.getByRole("alert")).toContainText("nothing to do: at 3.000 s, without any action, n1 leads");
+  await expect(dialog.getByLabel("Value of condition 1")).toHaveValue("n1");
+  await expect(cardOf(page)).toBeHidden();
+});
+
+test("an allowed crash can be repeated, and Advanced has nothing that the exercise forbids", async ({ page }) => {
+  const goal = { text: "Make n3 the leader.", all: [{ leader: 3 }], allow: ["crash"] };
+  const lab = new Lab(page);
+  for (const panel of ["tombstones", "scaling", "scenario"]) {
+    await page.goto("about:blank");
+    await lab.open(`${fragmentOf({ ...SCENARIO, goal })}&t=3&panel=${panel}`);
+    await expect(lab.panel).toContainText(/Cost over time|Load|Digest/);
+    await expect(lab.panel.locator("input:visible")).toHaveCount(0);
+    const forbidden = /^(Build|Load…|Daily cycle|Flash crowd|Trace|Run thousands|Replay|Injected bugs|Partition|Kill)/;
+    await expect(page.getByRole("button", { name: forbidden })).toHaveCount(0);
+    await expect(page.getByRole("combobox", { name: /Scenario|Cluster size/ })).toHaveCount(0);
+  }
+  const node = cardOf(page).getByRole("combobox", { name: "Node" });
+  for (const id of ["1", "2"]) {
+    await node.selectOption(id);
+    await button(page, "Crash").click();
+    await expect(node).toContainText(`n${id} (down)`);
+  }
 });

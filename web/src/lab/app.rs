@@ -11,7 +11,7 @@ use crate::lab::help::HelpDialog;
 use crate::lab::lead::Lead;
 use crate::lab::live::LiveRegion;
 use crate::lab::notice_bar::NoticeBar;
-use crate::lab::panel::{Completed, Side, story_or_exercise};
+use crate::lab::panel::{Completed, Side};
 use crate::lab::repaint;
 use crate::lab::share::{Caption, IsShareFormOpen};
 use crate::lab::stage::Stage;
@@ -81,7 +81,7 @@ pub fn App() -> impl IntoView {
             </div>
             <main class="page lab" id=MAIN_ID tabindex="-1">
                 {Step::Lead.makes(Lead)}
-                {Step::Side.makes(story_or_exercise)}
+                {Step::Side.makes(exercise::story_or_exercise)}
                 {Step::Stage.makes(Stage)}
                 {(!is_embedded).then(|| Step::Side.makes(Side))}
                 {Step::Timeline.makes(|| view! { <Tip /> })}

@@ -74,7 +74,7 @@ pub(crate) fn Charts() -> impl IntoView {
             <header>
                 <h2>"Cost over time"</h2>
                 <span class="sub">{removals}</span>
-                <span class="end">
+                <span class="end" hidden=move || state.is_exercise()>
                     <button class="btn small" type="button" on:click=run_churn>"Run thousands of removals"</button>
                 </span>
             </header>

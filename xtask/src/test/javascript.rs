@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::context::{Context, Ran, before_counting, counted};
+use super::part::Part;
 use super::plan::Selection;
 use super::{beyond_ci, rust};
 use crate::cargo::Profile;
@@ -178,6 +179,14 @@ pub(super) fn end_to_end(context: &Context) -> Ran {
         .arg(format!("--project={project}"))
         .args(context.parts.iter().filter_map(|part| part.browser_tests()))
         .current_dir(&directory);
+    if context.selection == Selection::All && context.parts.contains(&Part::Web) {
+        // The tests of exercises grade their links with the command line.
+        describe_native_build(context).map_err(before_counting)?;
+        playwright.env(
+            "QUORATE_BUILD",
+            context.workspace.target().join(NATIVE_BUILD),
+        );
+    }
     if let Some(browser) = tools::headless_shell() {
         playwright.env("CHROME", browser);
     }

@@ -15,6 +15,7 @@ pub(super) struct Merges {
     spreading: BTreeMap<ReplicaId, VecDeque<Edit>>,
     longest: Option<Period>,
     disturbances_seen: u64,
+    waits_for_all: bool,
     /// The last of the set's initial elements, until the replicas have it, and the earliest end of that copying.
     first_copy: Option<Edit>,
     /// The traffic is counted between these two moments.
@@ -45,6 +46,7 @@ impl Merges {
             spreading: BTreeMap::new(),
             longest: None,
             disturbances_seen: 0,
+            waits_for_all: false,
             first_copy: initial.map(|(replica, counter)| Edit {
                 dot: Dot::new(replica, counter),
                 // A fixed start gives all rows the same time of edits, whose slowest one counts.
@@ -90,11 +92,16 @@ impl Meter for Merges {
         for edits in self.spreading.values_mut() {
             while let Some(edit) = edits.front()
                 && !can_spread(world, edit.dot)
+                && !(self.waits_for_all && is_missing(world, edit.dot))
             {
                 Period::between(edit.at, now).keep_if_longer(&mut self.longest);
                 edits.pop_front();
             }
         }
+    }
+
+    fn wait_for_all_replicas(&mut self) {
+        self.waits_for_all = true;
     }
 
     fn is_answered(&self, _: &World) -> bool {
@@ -126,6 +133,16 @@ fn can_spread(world: &World, dot: Dot) -> bool {
     };
     let is_near_holder = |id: NodeId| replicas(true).any(|holder| are_linked(world, holder, id));
     replicas(false).any(is_near_holder)
+}
+
+/// Returns whether any replica lacks an event that another has. One that is down counts, as its disk may lack it.
+fn is_missing(world: &World, dot: Dot) -> bool {
+    let has_event = |node: &Node| {
+        let store = node.replica.as_ref().filter(|_| node.is_up())?.store();
+        Some(store.table().seen(dot, store.context()))
+    };
+    let any = |wanted| world.nodes.iter().any(|it| has_event(it) == Some(wanted));
+    world.nodes.iter().any(Node::is_crashed) || any(true) && any(false)
 }
 
 /// Returns the store of a running replica, unless it waits to be admitted.

@@ -23,6 +23,9 @@ pub(super) trait Meter {
     /// Returns the measurements at the end of the run.
     fn read(&mut self, world: &mut World) -> Reading;
 
+    /// Makes an edit count as spreading while any replica lacks it, even one that it cannot reach.
+    fn wait_for_all_replicas(&mut self) {}
+
     /// Returns whether an overload has ended only because the load fell.
     fn never_caught_up(&self) -> bool {
         false

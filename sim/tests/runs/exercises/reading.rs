@@ -124,10 +124,23 @@ fn an_answer_is_one_link_in_any_text_or_a_file() {
         link.clone(),
         format!("My answer\r\n<{link}>\r\n"),
         link[9..].into(),
+        format!("It is `{link}`, or “{link}”; see [this]({link})."),
+        format!("Solved: {link}!"),
+        format!("{link}<{link}>"),
+        format!("<a href=\"{link}\">{}…</a>", &link[..40]),
     ] {
         let answer = Answer::parse(&text).unwrap();
         assert_eq!(answer.moment, Some(Micros::from_millis(2_500)));
         assert_eq!((&answer.scenario, answer.has_bug), (&scenario, false));
+    }
+    let captioned = format!("{link}&say=It's%20(n3)!&rule=vote_is_durable");
+    assert!(Answer::parse(&captioned).unwrap().has_bug);
+    // Wherever a line break falls, the answer is not read with another moment.
+    for at in 0..link.len() {
+        let wrapped = format!("{}\r\n> {}&subject=elections", &link[..at], &link[at..]);
+        if let Ok(answer) = Answer::parse(&wrapped) {
+            assert_eq!(answer.moment, Some(Micros::from_millis(2_500)), "{wrapped}");
+        }
     }
     let saved = Answer::parse(&scenario.to_json_at("&t=2.5&rule=vote_is_durable")).unwrap();
     assert_eq!((saved.moment, saved.has_bug), (None, true));

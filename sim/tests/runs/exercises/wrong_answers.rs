@@ -1,6 +1,7 @@
 //! Answers that look right and are not, each beside one that is right.
 
-use quorate_sim::exercise::{Grade, Outcome};
+use quorate_base::Micros;
+use quorate_sim::exercise::{Exercise, Grade, Outcome};
 use quorate_sim::measure::{self, Subject};
 use serde_json::{Value, json};
 
@@ -34,10 +35,15 @@ fn an_answer_must_have_the_start_and_the_goal_of_the_exercise() {
         grade(&task, &answer, Some(3_000))
     };
     assert_met(&changed("/name", json!("Mine")));
-    assert_met(&changed("/service/startup", json!(1)));
+    assert_met(&changed("/service/startup", json!(5_000_000)));
     for (path, value, reason) in [
         ("/seed", json!(6), "`/seed` from 5 to 6"),
         ("/until", json!(3_000_000), "`/until`"),
+        (
+            "/service/startup",
+            json!(0),
+            "only from 5000000 to 90000000",
+        ),
         (
             "/service/startup_jitter",
             json!(1),
@@ -279,4 +285,94 @@ fn a_violation_fails_a_goal_unless_the_goal_asks_for_it() {
     );
     assert_met(&grade(&task, &with_actions(&task, &losing), None));
     assert_fails(&grade(&task, &task, None), Outcome::NotMet, "it holds");
+}
+
+#[test]
+fn a_replica_that_an_edit_cannot_reach_has_not_agreed() {
+    let allow = ["isolate", "heal", "crash", "pause"];
+    let task = exercise(
+        json!([{ "measure": "agreement_s", "at_most": 0.5 }]),
+        &allow,
+    );
+    let add = json!({ "do": "add", "node": 1, "element": "tea" });
+    let task = with_actions(&task, &[(5_000, add)]);
+    assert_met(&try_actions(&task, &[], 2_000));
+    for kind in ["isolate", "crash", "pause"] {
+        let grade = try_actions(&task, &[(3_000, on(kind, 3))], 2_000);
+        assert_fails(&grade, Outcome::NotMet, "never reaches every replica");
+    }
+    let late = [(3_000, on("isolate", 3)), (9_000, json!({ "do": "heal" }))];
+    assert_fails(&try_actions(&task, &late, 2_000), Outcome::NotMet, "it is ");
+}
+
+#[test]
+fn waiting_is_graded_at_its_best_moment() {
+    let waiting = |task: &Value| {
+        let exercise = Exercise::new(read(task)).unwrap();
+        exercise.grading_of_waiting(None).unwrap().finish()
+    };
+    let misspelt = waiting(&exercise(json!([{ "lacks": "mlik" }]), &["remove"]));
+    assert_eq!(
+        (misspelt.outcome, misspelt.at),
+        (Outcome::Met, Micros::from_secs(2))
+    );
+    let open = waiting(&exercise(json!([{ "lacks": "milk" }]), &["remove"]));
+    assert_fails(&open, Outcome::NotMet, "n1, n2, n3 and 2 more have it");
+
+    // The tombstone exists only between the arrival of the removal and its pruning.
+    let task = exercise(json!([{ "tombstones": { "at_least": 1 } }]), &["add"]);
+    let remove = json!({ "do": "remove", "node": 1, "element": "milk" });
+    let mut task = with_actions(&task, &[(2_000, remove)]);
+    task["until"] = 30_000_000.into();
+    task["sets"] = json!({ "prune": { "interval": 10_000_000, "stability_threshold": 5_000_000 } });
+    task["goal"]["steady"] = 0.into();
+    for moment in [Some(2_000), None] {
+        assert_eq!(grade(&task, &task, moment).outcome, Outcome::NotMet);
+    }
+    assert_met(&waiting(&task));
+}
+
+#[test]
+fn another_election_timeout_omits_only_the_timers_that_do_not_fit_it() {
+    let timer =
+        |node, timeout| json!({ "do": "election_timeout", "node": node, "timeout": timeout });
+    let plain = exercise(json!([{ "leader": 1 }]), &["/raft/election_timeout"]);
+    let (short, long) = ((500, timer(2, 310_000)), (500, timer(3, 590_000)));
+    let task = with_actions(&plain, &[short.clone(), long]);
+    let answer = |timers: &[(u64, Value)]| {
+        let mut answer = with_actions(&plain, timers);
+        answer["raft"] = json!({ "election_timeout": 200_000 });
+        grade(&task, &answer, Some(3_000))
+    };
+    assert_met(&answer(&[short]));
+    assert_fails(&answer(&[]), Outcome::Rejected, "at 0.500 s is missing");
+}
+
+#[test]
+fn a_chosen_policy_has_its_defaults_apart_from_an_allowed_slider() {
+    let (kind, cooldown) = (
+        "/autoscale/strategy/kind",
+        "/autoscale/strategy/cooldown_micros",
+    );
+    let tuned = |percent| json!({ "kind": "kpa", "target_percentage": percent });
+    for (allow, strategy, is_allowed) in [
+        (&[kind][..], json!({ "kind": "kpa" }), true),
+        (&[kind], tuned(45), false),
+        (&[kind, cooldown], tuned(45), true),
+        (&[kind, cooldown], tuned(5), false),
+        (&[cooldown], json!({ "kind": "kpa" }), false),
+        (
+            &[kind],
+            json!({ "kind": "quorate", "start_up_micros": 1 }),
+            false,
+        ),
+    ] {
+        let task = exercise(json!([{ "leader": 1 }]), allow);
+        let mut answer = task.clone();
+        answer["autoscale"]["strategy"] = strategy;
+        let departure = Exercise::new(read(&task))
+            .unwrap()
+            .departure(&read(&answer));
+        assert_eq!(departure.is_none(), is_allowed, "{allow:?}: {departure:?}");
+    }
 }

@@ -80,6 +80,52 @@ pub(super) fn content() -> AnyView {
     .into_any()
 }
 
+/// Draws the fields that an exercise allows, for its card. The engine hides all others.
+pub(in crate::lab) fn allowed_settings(state: LabState) -> AnyView {
+    let entries = Entries::default();
+    let submit = move |intent| {
+        let entries = entries.get_untracked();
+        state.ask(&Request::Build(Submission { entries, intent }));
+    };
+    Effect::new(move |_| {
+        state.run_epoch.track();
+        entries.set(Vec::new());
+    });
+    Effect::new(move |_| {
+        entries.track();
+        submit(Intent::Review);
+    });
+    let shown = Memo::new(move |_| {
+        let fields = &state.form.read().fields;
+        let indices = 0..fields.len();
+        indices
+            .filter(|index| !fields[*index].is_hidden)
+            .collect::<Vec<_>>()
+    });
+    let field = move |index: usize| {
+        let initial = state.form.read_untracked().fields[index].clone();
+        row(state, entries, "allowed", index, &initial)
+    };
+    // An error of a field is shown below that field.
+    let remark = move || {
+        let form = state.form.read();
+        let is_general = |_: &String| form.fields.iter().all(|field| field.error.is_none());
+        (form.error.clone().filter(is_general)).unwrap_or_else(|| form.notes.join(" "))
+    };
+    let apply = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        submit(Intent::Run);
+    };
+    view! {
+        <form class="allowed-settings" hidden=move || shown.read().is_empty() on:submit=apply>
+            <For each=move || shown.get() key=|index| *index children=field />
+            <p class="sub" aria-live="polite">{remark}</p>
+            <button class="btn small" type="submit">"Replay with these settings"</button>
+        </form>
+    }
+    .into_any()
+}
+
 /// Draws the form's error, or else the automatic adjustments, or else a hint.
 fn notes(form: &Form) -> AnyView {
     let (class, text) = match &form.error {
@@ -109,7 +155,7 @@ fn fieldset(state: LabState, entries: Entries, group: &'static str) -> AnyView {
         .iter()
         .enumerate()
         .filter(|(_, field)| field.group == group);
-    let rows = members.map(|(index, field)| row(state, entries, index, field));
+    let rows = members.map(|(index, field)| row(state, entries, "builder", index, field));
     view! {
         <fieldset>
             <legend>{group}</legend>
@@ -120,8 +166,8 @@ fn fieldset(state: LabState, entries: Entries, group: &'static str) -> AnyView {
 }
 
 /// Draws one field. The row is built once from `initial` and then updated in place, so the input keeps the focus and
-/// the caret.
-fn row(state: LabState, entries: Entries, index: usize, initial: &Field) -> AnyView {
+/// the caret. `form` keeps the IDs of two forms apart.
+fn row(state: LabState, entries: Entries, form: &str, index: usize, initial: &Field) -> AnyView {
     let Field { label, unit, .. } = *initial;
     let field = Memo::new(move |_| state.form.read().fields[index].clone());
     let text = Memo::new(move |_| {
@@ -135,7 +181,7 @@ fn row(state: LabState, entries: Entries, index: usize, initial: &Field) -> AnyV
             entries.push((label, event_target_value(&event)));
         });
     };
-    let error_id = format!("builder-error-{index}");
+    let error_id = format!("{form}-error-{index}");
     let control = if initial.choices.is_empty() {
         view! {
             <input

@@ -4,6 +4,8 @@
 
 mod form;
 
+pub(super) use form::allowed_settings;
+
 use leptos::html::Dialog;
 use leptos::prelude::*;
 

@@ -46,6 +46,7 @@ pub(super) fn content(state: LabState, is_open: RwSignal<bool>) -> AnyView {
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         is_unsaved.set_value(false);
+        state.notice.set(None);
         state.ask(&Request::SetExercise(draft.get_untracked()));
     };
     view! {
@@ -66,7 +67,12 @@ pub(super) fn content(state: LabState, is_open: RwSignal<bool>) -> AnyView {
             </form>
         </div>
         <footer>
-            <div class="u-bad" role="alert">{objection}</div>
+            <div>
+                <p class="u-bad" role="alert">{objection}</p>
+                <p class="sub" hidden=move || state.seeking.get().is_none()>
+                    "Checking that waiting does not solve it: "{move || state.seeking.get().map(|done| done / 10)}"%"
+                </p>
+            </div>
             <button class="btn primary" type="submit" form="exercise-fields">"Set the exercise"</button>
         </footer>
     }

@@ -1,7 +1,9 @@
-//! What the page needs to know about an exercise, and the dialog "Set an exercise".
+//! What the page needs to know about an exercise, its card, and the dialog "Set an exercise".
 //!
 //! The engine enforces the rules of an exercise. The page only leaves out the controls that it would refuse.
 
+mod card;
+mod controls;
 mod form;
 
 use leptos::html::Dialog;
@@ -10,6 +12,8 @@ use leptos::prelude::*;
 use crate::lab::state::LabState;
 use crate::lab::turns;
 use crate::shared::icon::{Icon, IconName};
+
+pub use card::story_or_exercise;
 
 /// Whether the dialog is open.
 #[derive(Clone, Copy, Debug)]

@@ -32,8 +32,11 @@ use invariants::InvariantsPanel;
 use merge::MergeCard;
 use raft::RaftPanel;
 use scaling::ScalingPanel;
+pub(super) use scaling::sliders::view as sliders;
 use scenario::ScenarioPanel;
-pub use story::{Completed, story_or_exercise};
+pub(super) use scenario::Seed;
+pub use story::Completed;
+pub(super) use story::Story;
 use tombstones::{TombstoneCard, TombstonesPanel};
 
 /// The panels that every subject has, after its own.
@@ -72,10 +75,16 @@ pub fn Side() -> impl IntoView {
         state.tab.set(None);
     };
     let is_advanced = Memo::new(move |_| state.is_advanced.get());
+    // An injected bug opens a run of its own, which would replace an exercise.
+    let is_exercise = Memo::new(move |_| state.is_exercise());
+    let common = move |tab| {
+        let is_offered = Memo::new(move |_| tab != Tab::Bugs || !is_exercise.get());
+        move || is_offered.get().then(|| fold(state, tab))
+    };
     let folds = move || {
         view! {
             {move || subject.get().tab().map(|tab| fold(state, tab))}
-            {COMMON_TABS.map(|tab| fold(state, tab)).collect_view()}
+            {COMMON_TABS.map(common).collect_view()}
         }
     };
     view! {

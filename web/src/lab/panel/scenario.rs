@@ -18,14 +18,13 @@ pub(super) fn ScenarioPanel() -> impl IntoView {
     let digest = move || state.reading.read().digest;
     view! {
         <div class="settings">
-            <ScenarioSelect />
+            <Show when=move || !state.is_exercise()><ScenarioSelect /></Show>
             <SubjectSelect />
-            <Seed />
+            <Show when=move || !state.is_exercise()><Seed /></Show>
         </div>
         <p class="sub">{state.of_run(|run| run.about)}</p>
         <div class="settings">
-            <BuildButton />
-            <FileButton />
+            <Show when=move || !state.is_exercise()><BuildButton /><FileButton /></Show>
             <button class="btn" type="button" on:click=move |_| state.save()>"Save as JSON"</button>
             <span class="sub" title=move || format!("Digest {:016x}: identical runs have the same digest", digest())>
                 "Digest "<span class="mono">{move || format::digest(digest())}</span>
@@ -86,7 +85,7 @@ fn ScenarioSelect() -> impl IntoView {
 
 /// The input for the seed. A new seed starts another run of the same scenario.
 #[component]
-fn Seed() -> impl IntoView {
+pub(in crate::lab) fn Seed() -> impl IntoView {
     let state = expect_context::<LabState>();
     let seed = state.of_run(|run| run.seed);
     let change = move |input: web_sys::HtmlInputElement| {

@@ -27,7 +27,7 @@ const DRIFT_PPM: i32 = 20_000;
 const JUMP_MICROS: i64 = 1_000_000;
 
 /// The items of a node's menu.
-pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
+pub(in crate::lab) fn node_choices(view: &NodeView) -> Vec<Choice> {
     let node = view.id;
     let disk = DiskChange::of(node);
     let slow = DiskChange {
@@ -82,7 +82,7 @@ pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
 }
 
 /// The items of a link's menu: each fault once for each direction.
-pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
+pub(in crate::lab) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
     let one_way = |from: NodeId, to: NodeId| {
         let cut = Action::CutOneWay {
             from: vec![from],
@@ -128,7 +128,7 @@ pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
 
 /// A menu of actions. If an exercise leaves only one, it is a button.
 #[component]
-pub(super) fn FaultMenu(
+pub(in crate::lab) fn FaultMenu(
     /// The menu's name for screen readers.
     label: String,
     /// The choices, in order.

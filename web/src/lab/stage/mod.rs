@@ -18,7 +18,7 @@ mod division;
 mod edits;
 mod ellipse;
 mod facts;
-mod fault_menu;
+pub(super) mod fault_menu;
 mod figure;
 mod fleet;
 mod hit;
@@ -36,7 +36,7 @@ mod scene;
 mod size;
 mod start_over;
 mod static_layer;
-mod strip;
+pub(super) mod strip;
 mod tables;
 mod tools;
 mod trip;
@@ -78,7 +78,7 @@ pub fn Stage() -> impl IntoView {
         </section>
         <div class="stage-tools" role="group" aria-label="Tools">
             {bug_badge(state)}
-            <tools::Tools />
+            <Show when=move || !state.is_exercise()><tools::Tools /></Show>
             <edits::Edits />
             <button
                 class="btn small"

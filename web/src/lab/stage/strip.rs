@@ -17,7 +17,7 @@ use crate::shared::icon::{Icon, IconName};
 use crate::subject::Subject;
 
 /// The share of messages that the "Drop" button makes a link lose, in thousandths.
-const LOSS_PERMILLE: u32 = 300;
+pub(in crate::lab) const LOSS_PERMILLE: u32 = 300;
 
 /// The strip, with the contents for the current selection.
 #[component]

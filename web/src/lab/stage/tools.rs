@@ -59,7 +59,7 @@ fn link_of(snapshot: &Snapshot, target: NodeId) -> Option<(NodeId, NodeId)> {
     Some((target.min(other), target.max(other)))
 }
 
-/// The group of fault buttons.
+/// The group of fault buttons. An exercise has its own, on its card.
 #[component]
 pub(super) fn Tools() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -109,7 +109,6 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     // Outside Elections, this button counts as advanced, except when the visitor needs it to heal the network.
     view! {
         <button
-            hidden=move || !state.offers(if is_cut.get() { "heal" } else { "partition" })
             class="btn small"
             class:advanced=move || state.subject.get() != Subject::Elections && (!is_cut.get() || state.is_guided())
             type="button"
@@ -146,7 +145,6 @@ fn CrashTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     };
     view! {
         <button
-            hidden=move || !state.offers(if is_down.get() { "restart" } else { "crash" })
             class="btn small"
             type="button"
             title=tip
@@ -170,7 +168,6 @@ fn KillTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     // Only an election shows the difference from a crash. `disabled` would drop the keyboard focus after a click.
     view! {
         <button
-            hidden=move || !state.offers("kill")
             class="btn small"
             class:advanced=move || state.subject.get() != Subject::Elections || state.is_guided()
             type="button"
@@ -183,9 +180,6 @@ fn KillTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
         </button>
     }
 }
-
-/// The kinds of action that a selected link has controls for.
-const LINK_ACTIONS: [&str; 5] = ["cut", "mend", "lossy", "cut_one_way", "link"];
 
 /// Selects one of the target's links, so that the strip shows the link's fault buttons.
 #[component]
@@ -202,7 +196,6 @@ fn LinkTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     };
     view! {
         <button
-            hidden=move || !LINK_ACTIONS.iter().any(|kind| state.offers(kind))
             class="btn small advanced"
             type="button"
             aria-pressed=move || is_link_selected.get().to_string()

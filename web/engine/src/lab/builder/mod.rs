@@ -11,6 +11,8 @@ mod tests;
 mod unit;
 
 use quorate_base::Micros;
+use quorate_sim::exercise::Exercise;
+use quorate_sim::exercise::settings::Range;
 use quorate_sim::{Scenario, ScenarioError};
 
 use crate::lab::protocol::builder::{Field, Form};
@@ -18,9 +20,11 @@ use crate::shared::{BUILT_CLUSTER, format};
 use draft::Draft;
 use settings::{
     BASE_LOAD, CLIENT_TIMEOUT, ELECTION_TIMEOUT, HEARTBEAT, LOAD_PATTERN, MAX_LATENCY, MAX_NODES,
-    MIN_LATENCY, MIN_NODES, PEAK_LOAD, POLICY, VOTERS, find,
+    MIN_LATENCY, MIN_NODES, PEAK_LOAD, POLICY, Setting, VOTERS, find,
 };
 use unit::MS;
+
+pub(crate) use settings::POLICIES;
 
 /// Pairs of settings of which the first may not exceed the second.
 const ORDERED: [(&str, &str); 5] = [
@@ -46,8 +50,15 @@ pub(crate) struct Built {
 }
 
 /// Applies the user's entries to a scenario, and adjusts the settings that depend on them.
-pub(crate) fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
+///
+/// Within an exercise, the form shows and adjusts only the settings that it allows, and takes their ranges from it.
+pub(crate) fn build_within(
+    exercise: Option<&Exercise>,
+    base: &Scenario,
+    entries: &[(&str, String)],
+) -> Built {
     let mut editor = Editor {
+        exercise,
         draft: Draft::of(base),
         entered: Vec::new(),
         adjusted: Vec::new(),
@@ -76,7 +87,8 @@ pub(crate) fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
 }
 
 /// A draft, with the labels of the settings that the user entered, that were adjusted, or that have an error.
-struct Editor {
+struct Editor<'a> {
+    exercise: Option<&'a Exercise>,
     draft: Draft,
     entered: Vec<&'static str>,
     adjusted: Vec<&'static str>,
@@ -84,7 +96,7 @@ struct Editor {
     notes: Vec<String>,
 }
 
-impl Editor {
+impl Editor<'_> {
     /// Parses the user's entries into the draft, skipping settings that do not apply.
     fn enter(&mut self, entries: &[(&str, String)]) {
         for (_, setting) in settings::all() {
@@ -93,11 +105,20 @@ impl Editor {
                 continue;
             };
             self.entered.push(setting.label);
-            match setting.parse(&self.draft, text) {
+            match setting.parse(&self.draft, text, self.range(setting)) {
                 Ok(value) => (setting.set)(&mut self.draft, value),
                 Err(error) => self.errors.push((setting.label, error)),
             }
         }
+    }
+
+    fn is_allowed(&self, setting: &Setting) -> bool {
+        let allows = |exercise: &Exercise| setting.path().is_some_and(|path| exercise.allows(path));
+        self.exercise.is_none_or(allows)
+    }
+
+    fn range(&self, setting: &Setting) -> Option<Range> {
+        self.exercise?.range(setting.path()?)
     }
 
     fn value(&self, label: &str) -> u64 {
@@ -112,12 +133,14 @@ impl Editor {
         self.errors.iter().any(|(invalid, _)| *invalid == label)
     }
 
-    /// Changes a setting and notes why. Returns false, and changes nothing, if the user has entered it.
+    /// Changes a setting and notes why. Returns false, and changes nothing, if the user has entered it or the exercise
+    /// rules the value out.
     fn adjust(&mut self, label: &'static str, value: u64, reason: &str) -> bool {
-        if self.is_entered(label) {
+        let (setting, old) = (find(label), self.value(label));
+        let is_in_range = self.range(setting).is_none_or(|it| it.contains(value));
+        if self.is_entered(label) || !self.is_allowed(setting) || !is_in_range {
             return false;
         }
-        let (setting, old) = (find(label), self.value(label));
         let verb = if value > old { "raised" } else { "lowered" };
         let (old, new) = (setting.unit.number(old), setting.unit.quantity(value));
         let note = format!("{label} {verb} from {old} to {new} {reason}.");
@@ -233,7 +256,7 @@ impl Editor {
             self.notes.push(note);
         }
         scenario.actions = actions;
-        if scenario != *base {
+        if scenario != *base && self.exercise.is_none() {
             scenario.name = BUILT_CLUSTER.into();
         }
         match scenario.check() {
@@ -244,7 +267,7 @@ impl Editor {
     }
 
     fn fields(&self) -> Vec<Field> {
-        let field = |(group, setting): (&'static str, &settings::Setting)| {
+        let field = |(group, setting): (&'static str, &Setting)| {
             let error = self
                 .errors
                 .iter()
@@ -255,7 +278,7 @@ impl Editor {
                 unit: setting.unit.name,
                 choices: setting.choices(&self.draft),
                 text: setting.text(&self.draft),
-                is_hidden: !setting.applies(&self.draft),
+                is_hidden: !setting.applies(&self.draft) || !self.is_allowed(setting),
                 is_adjusted: self.adjusted.contains(&setting.label),
                 error: error.map(|(_, message)| message.clone()),
             }

@@ -2,6 +2,7 @@
 
 use quorate_base::Micros;
 use quorate_sim::ReadSpec;
+use quorate_sim::exercise::settings::{self as allowed, STARTUP};
 use quorate_traces::LoadSpec;
 
 use super::draft::Draft;
@@ -32,6 +33,8 @@ pub(super) struct Setting {
     pub label: &'static str,
     pub unit: Unit,
     kind: Kind,
+    /// The path of its value in the [`Draft`].
+    place: &'static str,
     applies: fn(&Draft) -> bool,
     pub get: fn(&Draft) -> u64,
     pub set: fn(&mut Draft, u64),
@@ -55,6 +58,7 @@ macro_rules! number {
             label: $label,
             unit: $unit,
             kind: $kind,
+            place: concat!($("/", stringify!($path)),+),
             applies: |_| true,
             get: |draft| Number::widen(draft.$($path).+),
             set: |draft, value| draft.$($path).+ = Number::narrow(value),
@@ -71,6 +75,7 @@ macro_rules! choice {
             kind: Kind::Choice(|_draft| {
                 $options.iter().map(|(label, _)| *label)$(.take($count(_draft)))?.collect()
             }),
+            place: concat!($("/", stringify!($path)),+),
             applies: |_| true,
             get: |draft| {
                 let index = $options.iter().position(|(_, value)| *value == draft.$($path).+);
@@ -92,7 +97,7 @@ const LOADS: [(&str, LoadKind); 4] = [
     ("Recorded trace", LoadKind::Trace),
 ];
 /// The label and the strategy kind of each scaling policy.
-pub(super) const POLICIES: [(&str, &str); 7] = [
+pub(crate) const POLICIES: [(&str, &str); 7] = [
     ("Quorate", "quorate"),
     ("Threshold", "threshold"),
     ("Kubernetes HPA", "hpa"),
@@ -191,6 +196,16 @@ impl Setting {
         Self { applies, ..self }
     }
 
+    /// The path by which an exercise allows the setting. It has none if the exercise's card has another control for it.
+    pub(super) fn path(&self) -> Option<&'static str> {
+        match self.place {
+            "/min_nodes" => Some("/autoscale/guards/bounds/min_nodes"),
+            "/max_nodes" => Some("/autoscale/guards/bounds/max_nodes"),
+            "/load" | "/base_load" | "/peak_load" => Some("/load"),
+            place => (place.strip_prefix("/scenario")).filter(|path| *path != STARTUP),
+        }
+    }
+
     /// Whether the setting has any effect, given the others.
     pub(super) fn applies(&self, draft: &Draft) -> bool {
         (self.applies)(draft)
@@ -212,8 +227,13 @@ impl Setting {
         choice.map_or_else(|| self.unit.number(value), |(_, label)| label.to_owned())
     }
 
-    /// Reads what the user typed, or explains what the field accepts.
-    pub(super) fn parse(&self, draft: &Draft, text: &str) -> Result<u64, String> {
+    /// Reads what the user typed, or explains what the field accepts. An exercise's `range` replaces the field's own.
+    pub(super) fn parse(
+        &self,
+        draft: &Draft,
+        text: &str,
+        range: Option<allowed::Range>,
+    ) -> Result<u64, String> {
         let Self { label, unit, .. } = *self;
         let (min, max, off) = match self.kind {
             Range(min, max) => (min, max, ""),
@@ -226,6 +246,7 @@ impl Setting {
                 return choice.map(|(index, _)| index).ok_or_else(error);
             }
         };
+        let (min, max) = range.map_or((min, max), |range| (range.least, range.most));
         let can_be_off = matches!(self.kind, OffOr(..));
         let is_valid = |value: &u64| (min..=max).contains(value) || (can_be_off && *value == 0);
         unit.parse(text).filter(is_valid).ok_or_else(|| {

@@ -5,7 +5,11 @@ use quorate_base::{Micros, Random};
 use quorate_sim::{Recording, Scenario, World, presets};
 
 use super::draft::Draft;
-use super::{Built, build, settings};
+use super::{Built, build_within, settings};
+
+fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
+    build_within(None, base, entries)
+}
 
 fn preset(slug: &str) -> Scenario {
     presets::find(slug).unwrap().scenario

@@ -23,7 +23,9 @@ impl Unit {
     /// Reads a decimal number. `None` if the text is not one, or is more precise than the scenario can store.
     pub(super) fn parse(self, text: &str) -> Option<u64> {
         let text = text.trim();
-        let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+        // Some phones offer only a decimal comma. Before three digits, it could separate thousands instead.
+        let at_comma = text.split_once(',').filter(|(_, rest)| rest.len() != 3);
+        let (whole, fraction) = text.split_once('.').or(at_comma).unwrap_or((text, ""));
         let fraction = fraction.trim_end_matches('0');
         let decimals = self.decimals;
         let has_digit = text.bytes().any(|byte| byte.is_ascii_digit());
@@ -73,12 +75,13 @@ mod tests {
             assert_eq!(unit.number(value), text);
         }
         assert_eq!(PERCENT.parse(" .50 "), Some(5));
+        assert_eq!(PERCENT.parse("1,5"), Some(15));
     }
 
     #[test]
     fn other_text_is_rejected() {
         let huge = "9".repeat(30);
-        for text in ["", ".", "-1", "+1", "1,5", "1e3", "0.05", "1.2.3", &huge] {
+        for text in ["", ".", "-1", "+1", "1,500", "1e3", "0.05", "1.2.3", &huge] {
             assert_eq!(PERCENT.parse(text), None, "{text}");
         }
     }

@@ -49,7 +49,10 @@ impl Script {
             actions: actions.clone(),
             ..scenario.clone()
         });
-        let start = exercise.ok().map(Arc::new).map(Start::Exercise);
+        let exercise = exercise.ok();
+        // An exercise has drawn the delay of its actions, as its run does.
+        let actions = (exercise.as_ref()).map_or(actions, |it| it.scenario().actions.clone());
+        let start = exercise.map(Arc::new).map(Start::Exercise);
         Self { actions, start }
     }
 
@@ -58,6 +61,18 @@ impl Script {
             Some(Start::Exercise(exercise)) => Some(exercise),
             _ => None,
         }
+    }
+
+    /// The scenario with the exercise's timers that another election timeout has removed from it.
+    pub(crate) fn with_all_timers(&self, current: &Scenario) -> Scenario {
+        let mut scenario = current.clone();
+        if self.exercise().is_some() {
+            scenario.actions.retain(|timed| !self.contains(timed));
+            // The sort is stable, so the exercise's actions stay before the visitor's of the same instant.
+            scenario.actions.splice(..0, self.actions.iter().cloned());
+            scenario.actions.sort_by_key(|timed| timed.at);
+        }
+        scenario
     }
 
     pub(crate) fn without_exercise(&self) -> Self {

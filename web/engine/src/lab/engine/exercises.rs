@@ -1,33 +1,42 @@
 //! Sets, restarts and leaves an exercise, and keeps its run within the rules.
 
-use quorate_sim::exercise::Outcome;
 use quorate_sim::{Action, Mutant, Scenario};
 
 use super::Engine;
 use crate::lab::driver::Mode;
-use crate::lab::exercise;
+use crate::lab::exercise::Candidate;
 use crate::lab::notice::Notice;
 use crate::lab::protocol::exercise::Draft;
 use crate::lab::scenarios::first_look::subject_of;
 
 impl Engine {
-    /// Opens the exercise of the form, which starts at the present moment.
+    /// Starts to check the exercise of the form, which starts at the present moment.
     pub(super) fn set_exercise(&mut self, draft: &Draft) {
-        let exercise = match exercise::exercise_of(draft, &self.driver) {
-            Ok(exercise) => exercise,
-            Err(detail) => return self.notify(Notice::error("The exercise was not set.", detail)),
+        match Candidate::new(draft, &self.driver) {
+            Ok(candidate) => self.candidate = Some(candidate),
+            Err(reason) => self.refuse_exercise(reason),
+        }
+    }
+
+    /// Continues that check while `in_time` returns true, and opens the exercise once it has passed.
+    pub(super) fn check_exercise(&mut self, in_time: &dyn Fn() -> bool) {
+        let Some(result) = self.candidate.as_mut().and_then(|it| it.advance(in_time)) else {
+            return;
         };
-        let notice = if exercise.judge(self.driver.lab().world()).outcome == Outcome::Met {
-            let detail = "A student would have nothing to do. Set it again with other conditions.";
-            Notice::told("The exercise is set, but it is already solved.", detail)
-        } else {
-            let detail = "Press “Copy link” to hand it out. Then try to solve it yourself.";
-            Notice::told("The exercise is set.", detail)
+        self.candidate = None;
+        let exercise = match result {
+            Ok(exercise) => exercise,
+            Err(reason) => return self.refuse_exercise(reason),
         };
         if self.open(exercise.scenario().clone(), Mutant::NONE) {
             self.driver.seek(exercise.start());
-            self.notify(notice);
+            let detail = "Press “Copy link” to hand it out. Then try to solve it yourself.";
+            self.notify(Notice::told("The exercise is set.", detail));
         }
+    }
+
+    fn refuse_exercise(&mut self, reason: String) {
+        self.notify(Notice::error("The exercise was not set.", reason));
     }
 
     /// Returns to the start of the exercise or of the shared link. Any other run keeps its settings, and plays from its

@@ -10,6 +10,7 @@ use crate::lab::comparisons::tuning;
 use crate::lab::driver::ManualPause;
 use crate::lab::protocol::Picture;
 use crate::lab::protocol::stage::StageNotes;
+use crate::lab::scenarios::policies::tuning_of;
 use crate::lab::status;
 use crate::lab::views::{ballots, decisions, lanes, logs, merges, replicas, tombstones};
 use crate::shared::subject::Subject;
@@ -162,6 +163,8 @@ impl Engine {
                     .find_map(|evaluation| evaluation.index);
             }
         }
+        // The card of an exercise may have the sliders under any subject.
+        notes.fleet.tuning = tuning_of(self.driver.lab().scenario());
         notes.is_slowed = self.driver.is_slowed();
         notes
     }

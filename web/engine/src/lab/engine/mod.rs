@@ -25,7 +25,7 @@ use crate::lab::comparisons::rivals::Rivals;
 use crate::lab::comparisons::tuning::Tuner;
 use crate::lab::course::{Due, Pacing};
 use crate::lab::driver::{COPIES, Driver, Mode, Stop};
-use crate::lab::exercise::Judge;
+use crate::lab::exercise::{Candidate, Judge};
 use crate::lab::files::Files;
 use crate::lab::gestures;
 use crate::lab::notice::{Notice, Offer};
@@ -65,6 +65,8 @@ pub struct Engine {
     rivals: Rivals,
     tuner: Tuner,
     judge: Judge,
+    /// The exercise of the form, while it is checked.
+    candidate: Option<Candidate>,
     cards: Cards,
     pacing: Pacing,
     postponed: Queue,
@@ -114,6 +116,7 @@ impl Default for Engine {
             rivals: Rivals::default(),
             tuner: Tuner::default(),
             judge: Judge::default(),
+            candidate: None,
             cards: Cards::default(),
             pacing: Pacing::default(),
             postponed: Queue::default(),
@@ -147,6 +150,10 @@ impl Engine {
     }
 
     fn carry_out(&mut self, request: Request, clock: &dyn Fn() -> f64) {
+        // A visitor who has closed the form and goes on with the run no longer expects its exercise.
+        if let Request::Gesture(_) | Request::ToggleRunning | Request::Seek(_) = request {
+            self.candidate = None;
+        }
         match request {
             Request::Turn { cadence, wall_ms } => self.turn(cadence, wall_ms, clock),
             Request::Open(source @ (RunSource::Chapter(_) | RunSource::Start)) => {
@@ -231,6 +238,9 @@ impl Engine {
         let in_time = || clock() - started_ms < cadence.budget_ms(true);
         // A replay is compared with the run at the end of its own seek, so that seek comes first.
         let has_arrived = self.driver.lab().seeking().is_none();
+        if self.candidate.is_some() {
+            return self.check_exercise(&in_time);
+        }
         if has_arrived && self.tuner.is_busy() {
             self.continue_tuning(&in_time);
         } else if has_arrived
@@ -287,6 +297,7 @@ impl Engine {
             .seeking()
             .or(self.tuner.progress())
             .or(other)
+            .or(self.candidate.as_ref().map(Candidate::progress))
     }
 
     /// Builds a reply from everything that has changed since the previous one.

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use quorate_base::Micros;
+use quorate_sim::exercise::Exercise;
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
 use quorate_traces::LoadError;
@@ -194,8 +195,10 @@ impl Engine {
 
     /// Applies the entries to the current scenario, and carries out the intent if they are valid.
     pub(super) fn submit_form(&mut self, submission: &Submission) {
+        let script = &self.driver.script;
+        let base = script.with_all_timers(self.driver.lab().scenario());
         let Built { mut form, scenario } =
-            builder::build(self.driver.lab().scenario(), &submission.entries);
+            builder::build_within(script.exercise(), &base, &submission.entries);
         form.intent = submission.intent;
         if self.driver.mutant != Mutant::NONE {
             let note = format!(
@@ -206,17 +209,26 @@ impl Engine {
         }
         if let (Some(scenario), Intent::Run) = (scenario, submission.intent) {
             self.reopen(|_| scenario);
-            self.driver.set_speed(Speed::REAL_TIME);
-            self.driver.set_mode(Mode::Running);
+            if self.driver.script.exercise().is_none() {
+                self.driver.set_speed(Speed::REAL_TIME);
+                self.driver.set_mode(Mode::Running);
+            }
         }
         self.unsent.form = Some(form);
     }
 
     /// Opens a changed copy of the current scenario at its beginning. It plays if the current run was playing.
+    ///
+    /// An exercise is replayed up to the present moment instead, because its beginning is not the student's.
     pub(super) fn reopen(&mut self, change: impl FnOnce(&Scenario) -> Scenario) {
         let (mode, scenario) = (self.driver.mode(), change(self.driver.lab().scenario()));
+        let start = self.driver.script.exercise().map(Exercise::start);
+        let moment = start.map(|start| start.max(self.driver.destination()));
         if self.open_variation(scenario, self.driver.mutant) {
             self.driver.set_mode(mode);
+            if let Some(moment) = moment {
+                self.driver.seek(moment);
+            }
         }
     }
 

@@ -64,6 +64,7 @@ impl Engine {
         self.history_cursor = quorate_sim::HistoryCursor::default();
         self.decision = None;
         self.tuner = Tuner::default();
+        self.candidate = None;
         self.cards.open.clear();
         driver.mutant = mutant;
         driver.breakpoints.marks = std::mem::take(&mut self.driver.breakpoints.marks);

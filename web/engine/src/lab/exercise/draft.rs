@@ -1,18 +1,65 @@
 //! Turns the form "Set an exercise" and the present moment into an exercise. An error says what to correct in the form.
 
-use quorate_base::NodeId;
-use quorate_sim::exercise::Exercise;
+use quorate_base::{Micros, NodeId};
+use quorate_sim::exercise::settings::slider_path;
+use quorate_sim::exercise::{Exercise, Grading, Outcome};
 use quorate_sim::measure::{Measure, Subject, Unit};
 use quorate_sim::observer::Invariant;
 use quorate_sim::{Bound, Condition, Goal, Mutant, Scenario, ScenarioError, parse_seconds};
 
-use super::slider_path;
+use super::EVENTS_PER_CHUNK;
 use crate::lab::driver::Driver;
 use crate::lab::protocol::exercise::{Draft, DraftCondition, KINDS, PERMITS, POLICY_SLIDER};
+use crate::lab::scenarios::chapters::chapter_of;
 use crate::lab::scenarios::policies::tuning_of;
 
+/// The exercise of a submitted form, until it is known whether waiting alone solves it.
+#[derive(Debug)]
+pub(crate) struct Candidate {
+    exercise: Exercise,
+    waiting: Grading,
+}
+
+impl Candidate {
+    pub(crate) fn new(draft: &Draft, driver: &Driver) -> Result<Self, String> {
+        let exercise = exercise_of(draft, driver)?;
+        let waiting = exercise.grading_of_waiting(driver.trace.as_ref());
+        let waiting = waiting.map_err(|error| explain(&error))?;
+        Ok(Self { exercise, waiting })
+    }
+
+    /// How much of the run has been simulated, in thousandths.
+    pub(crate) fn progress(&self) -> u32 {
+        u32::try_from(self.waiting.progress()).unwrap_or(1_000)
+    }
+
+    /// Simulates while `in_time` returns true. Once that has ended, returns the exercise or why it is refused.
+    pub(crate) fn advance(
+        &mut self,
+        in_time: &dyn Fn() -> bool,
+    ) -> Option<Result<Exercise, String>> {
+        while self.waiting.advance(EVENTS_PER_CHUNK).is_none() && in_time() {}
+        let grade = self.waiting.grade()?;
+        if grade.outcome != Outcome::Met {
+            return Some(Ok(self.exercise.clone()));
+        }
+        let facts = grade
+            .conditions
+            .iter()
+            .map(|finding| match &*finding.found {
+                "" => finding.wanted.clone(),
+                found => format!("{} ({found})", finding.wanted),
+            });
+        Some(Err(format!(
+            "A student would have nothing to do: at {} s, without any action, {}. Change the conditions.",
+            grade.at,
+            facts.collect::<Vec<_>>().join(", and ")
+        )))
+    }
+}
+
 /// The exercise that starts at the run's present moment.
-pub(crate) fn exercise_of(draft: &Draft, driver: &Driver) -> Result<Exercise, String> {
+fn exercise_of(draft: &Draft, driver: &Driver) -> Result<Exercise, String> {
     let (mut scenario, now) = (driver.lab().scenario().clone(), driver.lab().now());
     if driver.mutant != Mutant::NONE {
         return Err("An exercise cannot have an injected bug. Remove the bug first.".into());
@@ -43,9 +90,35 @@ pub(crate) fn exercise_of(draft: &Draft, driver: &Driver) -> Result<Exercise, St
     scenario
         .actions
         .retain(|timed| timed.at <= now || timed.at <= last && driver.script.contains(timed));
+    if draft.keeps_later_actions {
+        add_later_steps(&mut scenario, now);
+    }
     scenario.name = "Exercise".into();
     scenario.goal = Some(goal);
     Exercise::new(scenario).map_err(|error| explain(&error))
+}
+
+/// A chapter's scenario gets the action of a step only when the reader takes that step, so this adds the remaining ones.
+fn add_later_steps(scenario: &mut Scenario, now: Micros) {
+    // The visitor's turn belongs to its chapter, but has no steps.
+    let Some(chapter) = chapter_of(scenario) else {
+        return;
+    };
+    if chapter.turn.is_some_and(|turn| turn.name == scenario.name) {
+        return;
+    }
+    for (index, step) in chapter.steps.iter().enumerate() {
+        let pause = chapter.time(index);
+        let Some(action) = step.task.action().map(Into::into) else {
+            continue;
+        };
+        let mut taken = scenario.actions.iter().filter(|timed| timed.at >= pause);
+        let is_taken = taken.any(|timed| timed.at <= now && timed.action == action);
+        let is_due = (now..scenario.until).contains(&pause);
+        if is_due && !is_taken && scenario.check_action(&action).is_ok() {
+            step.task.schedule(pause, scenario);
+        }
+    }
 }
 
 fn allowed(draft: &Draft, scenario: &Scenario) -> Result<Vec<String>, String> {
@@ -55,10 +128,10 @@ fn allowed(draft: &Draft, scenario: &Scenario) -> Result<Vec<String>, String> {
         .filter_map(|position| PERMITS.get(*position));
     let names = permits.flat_map(|(_, names)| names.iter().copied());
     let resolve = |name| match name {
-        POLICY_SLIDER if tuning_of(scenario).setting.is_none() => {
-            Err("This scaling policy has no slider. Allow something else.".to_owned())
-        }
-        POLICY_SLIDER => Ok(slider_path(scenario).to_owned()),
+        POLICY_SLIDER => (tuning_of(scenario).setting)
+            .and(slider_path(scenario))
+            .map(String::from)
+            .ok_or("This scaling policy has no slider. Allow something else."),
         _ => Ok(name.to_owned()),
     };
     let allow: Vec<String> = names.map(resolve).collect::<Result<_, _>>()?;

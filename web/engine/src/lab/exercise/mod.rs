@@ -6,18 +6,22 @@ mod draft;
 #[cfg(test)]
 mod tests;
 
+use quorate_sim::exercise::settings::slider_path;
 use quorate_sim::exercise::{Exercise, Grade, Grading, Outcome};
 use quorate_sim::{Mutant, Scenario};
 
+use crate::lab::builder::POLICIES;
 use crate::lab::driver::Driver;
-use crate::lab::protocol::exercise::{
-    ExerciseView, PERMITS, POLICY_SLIDER, STARTUP, STRATEGY, Standing,
-};
+use crate::lab::protocol::exercise::{ExerciseView, POLICY, POLICY_SLIDER, STARTUP, Standing};
+use crate::lab::protocol::stage::policy_name;
 
-pub(super) use draft::exercise_of;
+pub(super) use draft::Candidate;
 
 /// The number of events between two reads of the clock.
 const EVENTS_PER_CHUNK: u64 = 256;
+
+const SECOND: u64 = 1_000_000;
+const PERMILLE_PER_PERCENT: u64 = 10;
 
 /// What is known about the run's grade, apart from its present moment.
 #[derive(Debug, Default)]
@@ -85,32 +89,39 @@ impl Judge {
 
 /// Describes an exercise, while its answer is `scenario`.
 pub(super) fn describe(exercise: &Exercise, scenario: &Scenario) -> ExerciseView {
-    let goal = exercise.goal();
-    let slider = slider_path(scenario);
-    let allows = |name: &str| goal.allows(if name == POLICY_SLIDER { slider } else { name });
-    let controls = [POLICY_SLIDER, STARTUP, STRATEGY].into_iter();
-    let controls = controls.filter(|name| allows(name)).map(String::from);
-    let is_permitted = |(_, names): &&(&str, &[&str])| names.iter().all(|name| allows(name));
-    let permitted: Vec<_> = PERMITS.iter().filter(is_permitted).collect();
-    let has_label =
-        |name: &str| name == slider || permitted.iter().any(|(_, names)| names.contains(&name));
-    let unlabelled = goal.allow.iter().filter(|name| !has_label(name)).cloned();
-    let labels = permitted.iter().map(|(label, _)| (*label).to_owned());
+    let (goal, slider) = (exercise.goal(), slider_path(scenario));
+    let mut offers = goal.allow.clone();
+    // A path can cover these settings without naming them.
+    let covered = [POLICY, STARTUP].into_iter();
+    offers.extend(covered.filter(|it| exercise.allows(it)).map(String::from));
+    offers.extend((slider.filter(|it| exercise.allows(it))).map(|_| POLICY_SLIDER.into()));
+
+    let own = exercise.scenario().autoscale.strategy().kind();
+    let mut policies = POLICIES.map(|(name, kind)| (kind, name)).to_vec();
+    if policies.iter().all(|(kind, _)| *kind != own) {
+        policies.push((own, policy_name(own)));
+    }
+    // The ends are rounded inwards, so that the slider gives no value outside the range.
+    let ends = |path: &str, unit: u64| {
+        let range = exercise.range(path);
+        range.map_or_default(|range| (range.least.div_ceil(unit), range.most / unit))
+    };
+    let policy = scenario.autoscale.strategy().kind();
+    let unit = match policy {
+        "threshold" => SECOND,
+        "quorate" => PERMILLE_PER_PERCENT,
+        _ => 1,
+    };
     ExerciseView {
         text: goal.text.clone(),
-        offers: goal.allow.iter().cloned().chain(controls).collect(),
-        permits: labels.chain(unlabelled).collect(),
+        offers,
+        policies: (policies.into_iter())
+            .map(|(kind, name)| (kind.into(), name.into()))
+            .collect(),
+        policy: policy.into(),
+        setting_range: slider.map_or_default(|path| ends(path, unit)),
+        startup_range: ends(STARTUP, SECOND),
         start: exercise.start(),
         needs_whole_run: goal.needs_whole_run(),
-    }
-}
-
-/// The path of the setting that the slider of the scenario's policy changes.
-fn slider_path(scenario: &Scenario) -> &'static str {
-    match scenario.autoscale.strategy().kind() {
-        "threshold" => "/autoscale/strategy/cooldown_micros",
-        "hpa" => "/autoscale/strategy/metrics/0/target_percent",
-        "kpa" => "/autoscale/strategy/target_percentage",
-        _ => "/autoscale/strategy/slo_utilization",
     }
 }

@@ -51,10 +51,22 @@ fn opening(link: &str) -> Visit {
 fn set(chapter: (&'static str, usize), draft: Draft) -> String {
     let mut teacher = Visit::of(Subject::Merges);
     teacher.open(RunSource::Chapter(chapter));
-    let notice = teacher.ask(Request::SetExercise(draft)).notice.unwrap();
+    let notice = submit(&mut teacher, draft);
     assert!(!notice.is_refusal(), "{notice:?}");
     teacher.arrive();
     link_of(&teacher)
+}
+
+/// Submits the form, and waits for the engine's answer.
+fn submit(teacher: &mut Visit, draft: Draft) -> Notice {
+    let mut reply = teacher.ask(Request::SetExercise(draft));
+    loop {
+        if let Some(notice) = reply.notice {
+            return notice;
+        }
+        assert!(reply.seeking.is_some());
+        reply = teacher.frame();
+    }
 }
 
 fn scenario(visit: &Visit) -> Scenario {
@@ -147,7 +159,7 @@ fn an_exercise_refuses_every_other_change_until_it_is_left() {
         ("spike", 3),
         draft(
             "fleet_at_least",
-            "9",
+            "20",
             &["Restart", "Change Raft's timeouts"],
         ),
     );
@@ -188,7 +200,7 @@ fn every_policy_and_its_slider_can_be_allowed() {
     for (kind, ..) in POLICIES {
         let link = set(
             ("spike", 1),
-            draft("fleet_at_least", "9", &["Choose and tune the policy"]),
+            draft("fleet_at_least", "20", &["Choose the policy"]),
         );
         let mut visit = opening(&link);
         visit.open(RunSource::Policy(kind.into()));
@@ -196,7 +208,7 @@ fn every_policy_and_its_slider_can_be_allowed() {
 
         visit.watch(Request::SetExercise(draft(
             "fleet_at_least",
-            "9",
+            "20",
             &["Move the policy's slider"],
         )));
         let mut tuning = tuning_of(&scenario(&visit));
@@ -215,7 +227,13 @@ fn every_policy_and_its_slider_can_be_allowed() {
 #[test]
 fn the_form_takes_each_example_and_permit_and_explains_a_mistake() {
     for (kind, (label, _)) in KINDS.into_iter().zip(PERMITS) {
-        set(("elections", 1), draft(kind.key, kind.example, &[label]));
+        // A second condition that never holds keeps waiting from solving the exercise.
+        let mut example = draft(kind.key, kind.example, &[label]);
+        example
+            .conditions
+            .extend(draft("lost", "Z", &[]).conditions);
+        example.until = "5".into();
+        set(("elections", 1), example);
     }
     let mut teacher = Visit::of(Subject::Elections);
     for (draft, expected) in [
@@ -245,17 +263,6 @@ fn the_form_takes_each_example_and_permit_and_explains_a_mistake() {
 }
 
 #[test]
-fn the_teacher_is_told_of_an_exercise_that_is_already_solved() {
-    for (element, is_solved) in [("milk", false), ("unheard of", true)] {
-        let mut teacher = Visit::of(Subject::Merges);
-        teacher.open(RunSource::Chapter(("merges", 0)));
-        let reply = teacher.ask(Request::SetExercise(draft("lacks", element, &["Remove"])));
-        let title = reply.notice.unwrap().title;
-        assert_eq!(title.contains("already solved"), is_solved, "{title}");
-    }
-}
-
-#[test]
 fn no_headline_compares_a_part_of_a_run_that_is_judged_as_a_whole() {
     let limit = draft("overload_s", "69 s", &["Move the policy's slider"]);
     let mut student = opening(&set(("spike", 1), limit));
@@ -269,7 +276,7 @@ fn no_headline_compares_a_part_of_a_run_that_is_judged_as_a_whole() {
 
 #[test]
 fn a_link_with_an_injected_bug_or_a_forged_action_is_rejected() {
-    let link = set(("elections", 1), draft("leader", "n1", &["Crash"]));
+    let link = set(("elections", 1), draft("leader", "n2", &["Crash"]));
     let (exercise, _) = link.split_once('&').unwrap();
     let mut forged = Scenario::from_fragment(exercise).unwrap();
     forged.actions.clear();
@@ -282,7 +289,7 @@ fn a_link_with_an_injected_bug_or_a_forged_action_is_rejected() {
             Outcome::Rejected
         );
         student.open(RunSource::Start);
-        assert_eq!(grade(&link, &mut student).outcome, Outcome::Met);
+        assert_eq!(grade(&link, &mut student).outcome, Outcome::NotMet);
     }
 }
 

@@ -2,14 +2,14 @@
 
 use quorate_base::Micros;
 use quorate_sim::exercise::Grade;
+use quorate_sim::exercise::settings::{
+    AGE_LIMIT, ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, MAX_TOMBSTONES, PRUNING_INTERVAL,
+};
+pub use quorate_sim::exercise::settings::{POLICY, STARTUP};
 use quorate_sim::wire_struct;
 
 /// The name under which an exercise offers the slider of the scaling policy. Its path depends on the policy.
 pub const POLICY_SLIDER: &str = "slider";
-/// The path of the time to boot a node.
-pub const STARTUP: &str = "/service/startup";
-/// The path of the scaling strategy.
-pub const STRATEGY: &str = "/autoscale/strategy";
 
 /// What an exercise can allow on the page: a label, and the kinds of action or the settings that it stands for.
 pub const PERMITS: [(&str, &[&str]); 20] = [
@@ -30,14 +30,14 @@ pub const PERMITS: [(&str, &[&str]); 20] = [
     ("Change the load", &["set_load", "spike"]),
     ("Move the policy's slider", &[POLICY_SLIDER]),
     ("Change the time to boot", &[STARTUP]),
+    ("Choose the policy", &[POLICY]),
     (
-        "Choose and tune the policy",
-        &[STRATEGY, "/autoscale/evaluation_interval_micros"],
+        "Change the pruning settings",
+        &[PRUNING_INTERVAL, AGE_LIMIT, MAX_TOMBSTONES],
     ),
-    ("Change the pruning settings", &["/sets/prune"]),
     (
         "Change Raft's timeouts",
-        &["/raft/election_timeout", "/raft/heartbeat_interval"],
+        &[ELECTION_TIMEOUT, HEARTBEAT_INTERVAL],
     ),
 ];
 
@@ -95,8 +95,14 @@ pub struct ExerciseView {
     pub text: String,
     /// The kinds of action and the settings whose controls the page shows.
     pub offers: Vec<String>,
-    /// What the visitor may do, in words.
-    pub permits: Vec<String>,
+    /// The kind and the name of each scaling policy that the visitor may choose.
+    pub policies: Vec<(String, String)>,
+    /// The kind of the answer's policy.
+    pub policy: String,
+    /// The ends of the policy's slider, in seconds or in percent.
+    pub setting_range: (u64, u64),
+    /// The ends of the slider for the time to boot, in seconds.
+    pub startup_range: (u64, u64),
     /// When the exercise starts.
     pub start: Micros,
     /// Whether the goal is judged at the end of the run, whichever moment is shown.
@@ -151,7 +157,10 @@ impl DraftCondition {
 wire_struct!(ExerciseView {
     text,
     offers,
-    permits,
+    policies,
+    policy,
+    setting_range,
+    startup_range,
     start,
     needs_whole_run
 });

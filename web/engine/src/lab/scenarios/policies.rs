@@ -2,10 +2,11 @@
 
 use quorate_autoscale::hpa::{Hpa, HpaMetric};
 use quorate_autoscale::kpa::Kpa;
-use quorate_autoscale::quorate::{Quorate, QuorateSettings};
+use quorate_autoscale::quorate::Quorate;
 use quorate_autoscale::threshold::Threshold;
 use quorate_autoscale::{Policy, Strategy};
 use quorate_sim::Scenario;
+pub(crate) use quorate_sim::exercise::settings::default_policy as default_of;
 
 use crate::lab::protocol::scaling::{Setting, Tuning};
 use crate::lab::protocol::stage::POLICIES;
@@ -15,19 +16,6 @@ pub(crate) fn is_standard(policy: &Policy, scenario: &Scenario) -> bool {
     let kind = policy.strategy().kind();
     POLICIES.iter().any(|(listed, ..)| *listed == kind)
         && default_of(kind, scenario).as_ref() == Some(policy)
-}
-
-/// The default policy of this kind, within the scenario's limits. `quorate` is told the scenario's start-up time.
-pub(crate) fn default_of(kind: &str, scenario: &Scenario) -> Option<Policy> {
-    let mut strategy = Strategy::of_kind(kind)?;
-    if let Strategy::Quorate(quorate) = &mut strategy {
-        let settings = QuorateSettings {
-            start_up: scenario.service.startup,
-            ..*quorate.settings()
-        };
-        *quorate = Quorate::new(settings).ok()?;
-    }
-    Policy::new(strategy, scenario.autoscale.guards().clone()).ok()
 }
 
 /// The slider positions that correspond to a scenario.

@@ -35,7 +35,7 @@ pub(super) fn FleetForm() -> impl IntoView {
         }
     };
     view! {
-        <section class="sect">
+        <section class="sect" hidden=move || state.is_exercise()>
             <header>
                 <h2>"Fleet"</h2>
                 <span class="sub">"A change restarts the run."</span>

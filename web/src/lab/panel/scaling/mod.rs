@@ -34,7 +34,7 @@ pub(super) fn ScalingPanel() -> impl IntoView {
             <header>
                 <h2>"Load"</h2>
                 <span class="sub source">{source}</span>
-                <span class="end"><LoadButtons /></span>
+                <span class="end" hidden=move || state.is_exercise()><LoadButtons /></span>
             </header>
             <TraceForm />
         </section>
@@ -77,7 +77,7 @@ fn LoadButtons() -> impl IntoView {
 #[component]
 fn TraceForm() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let play = state.of_run(|run| run.trace.clone());
+    let play = state.of_run(|run| run.trace.clone().filter(|_| run.exercise.is_none()));
     let open = move |from, speed| state.open(RunSource::Trace(TracePlay { from, speed }));
     let non_empty = move |text: &str| {
         let text = text.trim();

@@ -2,13 +2,16 @@
 
 use leptos::prelude::*;
 use quorate_base::Micros;
+use quorate_sim::exercise::settings::{COOLDOWN_RANGE, Range, STARTUP_RANGE, TARGET_RANGE};
 
 use crate::lab::state::LabState;
+use crate::protocol::exercise::ExerciseView;
 use crate::protocol::scaling::{Setting, Tuning};
 use crate::protocol::{Request, exercise};
 
 /// The step of both sliders, in their own units.
 const STEP: u64 = 5;
+const SECOND: u64 = 1_000_000;
 
 /// The label, range and current value of a slider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +30,15 @@ struct Bounds {
     max: u64,
 }
 
+impl Bounds {
+    const fn of(range: Range, unit: u64) -> Self {
+        Self {
+            min: range.least / unit,
+            max: range.most / unit,
+        }
+    }
+}
+
 /// Settings that the visitor has chosen, and that the engine may not have applied yet.
 #[derive(Clone, Copy)]
 struct Pending {
@@ -39,24 +51,27 @@ struct Pending {
 struct Slider {
     /// The name under which an exercise offers it.
     name: &'static str,
+    /// Its ends within an exercise.
+    allowed: fn(&ExerciseView) -> (u64, u64),
     read: fn(Tuning) -> Option<Reading>,
     write: fn(&mut Tuning, u32),
 }
 
 const SETTING: Slider = Slider {
     name: exercise::POLICY_SLIDER,
+    allowed: |exercise| exercise.setting_range,
     read: |tuning| {
         Some(match tuning.setting? {
             Setting::Cooldown(length) => Reading {
                 label: "Cooldown",
                 unit: " s",
-                range: Bounds { min: 0, max: 120 },
+                range: Bounds::of(COOLDOWN_RANGE, SECOND),
                 value: length.as_secs(),
             },
             Setting::Target(percent) => Reading {
                 label: "Target usage",
                 unit: "%",
-                range: Bounds { min: 20, max: 100 },
+                range: Bounds::of(TARGET_RANGE, 1),
                 value: percent.into(),
             },
         })
@@ -71,11 +86,12 @@ const SETTING: Slider = Slider {
 
 const STARTUP: Slider = Slider {
     name: exercise::STARTUP,
+    allowed: |exercise| exercise.startup_range,
     read: |tuning| {
         Some(Reading {
             label: "Time to boot a node",
             unit: " s",
-            range: Bounds { min: 5, max: 90 },
+            range: Bounds::of(STARTUP_RANGE, SECOND),
             value: tuning.startup.as_secs(),
         })
     },
@@ -83,7 +99,7 @@ const STARTUP: Slider = Slider {
 };
 
 /// Draws both sliders. After a change, each also shows its previous value.
-pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
+pub(in crate::lab) fn view(state: LabState) -> AnyView {
     // The sliders show the visitor's choice until the drag has ended and the engine has applied it.
     let pending = RwSignal::new(None::<Pending>);
     Effect::new(move |_| {
@@ -107,18 +123,31 @@ pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
 /// Draws one slider. It shows its value in `tuning`, and records the visitor's choice in `pending`.
 fn slider_view(
     state: LabState,
-    Slider { name, read, write }: Slider,
+    Slider {
+        name,
+        allowed,
+        read,
+        write,
+    }: Slider,
     tuning: Memo<Tuning>,
     pending: RwSignal<Option<Pending>>,
 ) -> impl IntoView {
-    let reading = Memo::new(move |_| read(tuning.get()));
+    let reading = Memo::new(move |_| {
+        let mut reading = read(tuning.get())?;
+        reading.range = match state.run.read().exercise.as_ref().map(allowed) {
+            Some((min, max)) => Bounds { min, max },
+            None => bounds(reading),
+        };
+        Some(reading)
+    });
     let text =
         move |describe: fn(Reading) -> String| move || reading.get().map_or_default(describe);
     let previous_value = move || {
         let notes = state.notes.read();
         let (earlier_tuning, _score) = notes.stage.fleet.before.as_ref()?;
         let before = read(*earlier_tuning)?;
-        (Some(before) != reading.get()).then(|| value_with_unit(before) + " → ")
+        (value_with_unit(before) != value_with_unit(reading.get()?))
+            .then(|| value_with_unit(before) + " → ")
     };
     let choose = move |event: leptos::ev::Event, is_dragging: bool| {
         if let Ok(value) = event_target_value(&event).parse() {
@@ -141,8 +170,8 @@ fn slider_view(
             <input
                 class="range"
                 type="range"
-                min=text(|reading| bounds(reading).min.to_string())
-                max=text(|reading| bounds(reading).max.to_string())
+                min=text(|reading| reading.range.min.to_string())
+                max=text(|reading| reading.range.max.to_string())
                 step=STEP.to_string()
                 aria-valuetext=text(value_with_unit)
                 style=text(track_style)
@@ -170,6 +199,7 @@ fn bounds(Reading { range, value, .. }: Reading) -> Bounds {
 
 /// Returns the style that fills the track up to the thumb.
 fn track_style(reading: Reading) -> String {
-    let Bounds { min, max } = bounds(reading);
-    format!("--p:{}%", (reading.value - min) * 100 / (max - min))
+    let Bounds { min, max } = reading.range;
+    let percent = reading.value.saturating_sub(min) * 100 / (max - min).max(1);
+    format!("--p:{percent}%")
 }

@@ -5,7 +5,6 @@
 
 mod card;
 mod catalogue;
-mod exercise;
 mod goal;
 mod parts;
 
@@ -13,7 +12,7 @@ use leptos::prelude::*;
 
 use crate::shared::preferences;
 
-pub use exercise::story_or_exercise;
+pub(in crate::lab) use card::Story;
 
 const STORAGE_KEY: &str = "quorate.lessons";
 

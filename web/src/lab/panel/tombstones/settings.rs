@@ -79,7 +79,7 @@ pub(super) fn SettingsForm() -> impl IntoView {
         }
     };
     view! {
-        <section class="sect">
+        <section class="sect" hidden=move || state.is_exercise()>
             <header>
                 <h2>"Pruning settings"</h2>
             </header>

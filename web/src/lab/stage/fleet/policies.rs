@@ -96,7 +96,7 @@ fn tab(state: LabState, Policy { kind, about }: Policy) -> AnyView {
         <button
             type="button"
             title=about
-            disabled=move || !state.offers(crate::protocol::exercise::STRATEGY)
+            disabled=move || !state.offers(crate::protocol::exercise::POLICY)
             aria-pressed=move || (state.notes.read().stage.fleet.policy == kind).to_string()
             on:click=move |_| state.open(RunSource::Policy(kind.into()))
         >

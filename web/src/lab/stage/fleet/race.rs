@@ -64,7 +64,7 @@ fn row(state: LabState, plot: Memo<Option<Plot>>, Policy { kind, about }: Policy
         <div class="row" class:selected=is_highlighted>
             <button
                 type="button"
-                disabled=move || !state.offers(crate::protocol::exercise::STRATEGY)
+                disabled=move || !state.offers(crate::protocol::exercise::POLICY)
                 aria-pressed=move || is_selected.get().to_string()
                 on:click=move |_| state.open(RunSource::Policy(kind.into()))
             >

@@ -1,18 +1,14 @@
-//! The card "Your turn" for a scenario with a goal: its task, the state of each condition, and what is allowed.
+//! The card "Your turn" for a scenario with a goal: its task, the state of each condition, and the controls.
 
 use leptos::prelude::*;
 use quorate_sim::exercise::{Finding, Outcome};
 
-use super::card::Story;
-use crate::lab::panel::scaling::sliders;
+use super::controls;
+use crate::lab::panel::Story;
 use crate::lab::share;
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::exercise::{ExerciseView, Standing};
-use crate::subject::Subject;
-
-/// The kinds of action whose controls appear only for a selected node.
-const NODE_ACTIONS: [&str; 5] = ["campaign", "transfer", "isolate", "pause", "prune"];
 
 /// The card of the run's exercise, or else that of its story.
 pub fn story_or_exercise() -> AnyView {
@@ -30,7 +26,6 @@ pub fn story_or_exercise() -> AnyView {
 
 fn card(state: LabState) -> AnyView {
     let exercise = state.of_run(|run| run.exercise.clone().unwrap_or_default());
-    let has_sliders = Memo::new(move |_| state.subject.get() == Subject::Scaling);
     view! {
         <section class="story exercise" aria-label="Your turn">
             <header>
@@ -39,10 +34,9 @@ fn card(state: LabState) -> AnyView {
             </header>
             <div class="narration" tabindex="0" role="group" aria-label="Goal">
                 <p><b>{move || exercise.read().text.clone()}</b></p>
-                {move || has_sliders.get().then(|| sliders::view(state))}
                 {standing(state, exercise)}
-                <p class="sub">{move || rules(&exercise.read())}</p>
             </div>
+            {controls::view(state, exercise)}
             <div class="actions">
                 <button class="btn small" type="button" on:click=move |_| share::pause_and_copy_link(state)>
                     "Copy link"
@@ -52,8 +46,29 @@ fn card(state: LabState) -> AnyView {
                 </button>
             </div>
         </section>
+        {banner(state)}
     }
     .into_any()
+}
+
+/// Repeats the result where the page scrolls, so that it stays in view while the visitor works on the stage.
+fn banner(state: LabState) -> AnyView {
+    let summary = Memo::new(move |_| {
+        let notes = state.notes.read();
+        let Standing { grade, progress } = notes.standing.as_ref()?;
+        let met = grade.conditions.iter().filter(|it| it.met).count();
+        let text = match (grade.outcome, grade.conditions.len()) {
+            (Outcome::Met, _) => "✓ Goal met".into(),
+            (Outcome::Rejected, _) => "Rejected".into(),
+            _ if progress.is_some() => "Simulating the whole run…".into(),
+            (_, all) if all > 1 && met < all => format!("Not yet: {met} of {all} conditions met"),
+            _ => "Not yet".into(),
+        };
+        Some((grade.outcome == Outcome::Met, text))
+    });
+    let is_met = move || summary.get().is_some_and(|(is_met, _)| is_met);
+    let text = move || summary.get().map(|(_, text)| text);
+    view! { <p class="exercise-result" class:met=is_met aria-hidden="true">{text}</p> }.into_any()
 }
 
 /// Draws the result and each condition. Only the result is announced, because the conditions change as the run plays.
@@ -74,7 +89,13 @@ fn standing(state: LabState, exercise: Memo<ExerciseView>) -> AnyView {
         },
     );
     let detail = move || Some(explanation(standing.read().as_ref()?, &exercise.read()));
-    let item = |Finding { met, wanted, found }| {
+    let item = move |Finding { met, wanted, found }| {
+        let found = match &*found {
+            "" => found,
+            _ if found.starts_with("it does not last") => format!("but {found}"),
+            _ if exercise.read().needs_whole_run => format!("in this run, {found}"),
+            _ => format!("at present, {found}"),
+        };
         view! {
             <li class:met=met>
                 <span class="state">{if met { "✓ Met" } else { "Open" }}</span>
@@ -103,32 +124,6 @@ fn explanation(Standing { grade, progress }: &Standing, exercise: &ExerciseView)
         _ if exercise.needs_whole_run => format!("The whole run counts, up to {} s.", grade.at),
         _ => String::new(),
     }
-}
-
-fn rules(exercise: &ExerciseView) -> String {
-    if exercise.permits.is_empty() {
-        return "This exercise allows no change.".into();
-    }
-    let offers = || exercise.offers.iter().map(String::as_str);
-    let is_advanced = |name: &str| {
-        name.starts_with('/') && !name.starts_with("/autoscale/") && name != "/service/startup"
-    };
-    let hints = [
-        (
-            offers().any(|name| NODE_ACTIONS.contains(&name)),
-            " Select a node to see its actions.",
-        ),
-        (
-            offers().any(is_advanced),
-            " The settings are under “Advanced”.",
-        ),
-    ];
-    let hints: String = hints
-        .iter()
-        .filter(|(applies, _)| *applies)
-        .map(|(_, hint)| *hint)
-        .collect();
-    format!("Allowed: {}.{hints}", exercise.permits.join(" · "))
 }
 
 /// Makes a sentence of a phrase of the judge. The name of a node keeps its small letter.
