@@ -10,7 +10,7 @@ use clap::Args;
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
-use crate::tools::{Tool, Toolbox};
+use crate::tools::{TRUNK_BINDGEN_VERSION, Tool, Toolbox};
 use crate::workspace::Workspace;
 
 /// What a build of the page needs.
@@ -60,7 +60,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     println!("Building the page: {estimate}.");
     println!("It will be at http://127.0.0.1:{port} (Ctrl-C stops it).");
     let tools = install_while_compiling(workspace, profile)?;
-    let mut trunk = trunk(workspace, &tools, "serve", profile);
+    let mut trunk = trunk(workspace, &tools, "serve", profile)?;
     trunk.args(["--port", &port.to_string()]);
     if options.open {
         trunk.arg("--open");
@@ -71,7 +71,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
 /// Builds the release page into `dist/`, setting up what is missing.
 pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Result<(), Error> {
     let tools = Toolbox::complete(workspace, tools(Profile::Release))?;
-    let mut trunk = trunk(workspace, &tools, "build", Profile::Release);
+    let mut trunk = trunk(workspace, &tools, "build", Profile::Release)?;
     if let Some(url) = &options.public_url {
         trunk.args(["--public-url", url]);
     }
@@ -88,7 +88,7 @@ pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Resu
 pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     tools.require(self::tools(profile))?;
     // The site shares its libraries with the npm package, whose tests need them optimized.
-    process::run(trunk(workspace, tools, "build", profile).envs([cargo::OPTIMIZED_CRDTS]))
+    process::run(trunk(workspace, tools, "build", profile)?.envs([cargo::OPTIMIZED_CRDTS]))
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.
@@ -115,10 +115,20 @@ fn with_preview_at(page: &str, url: &str) -> String {
     page.replacen(TAG, &format!("{TAG}{}/", url.trim_end_matches('/')), 1)
 }
 
-fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
+fn trunk(
+    workspace: &Workspace,
+    tools: &Toolbox,
+    action: &str,
+    profile: Profile,
+) -> Result<Command, Error> {
     let mut trunk = tools.command("trunk");
+    // Trunk then takes the program on PATH, and needs nothing in its cache.
+    trunk.env(
+        TRUNK_BINDGEN_VERSION,
+        workspace.locked_version("wasm-bindgen")?,
+    );
     configure(trunk.current_dir(workspace.root()), action, profile);
-    trunk
+    Ok(trunk)
 }
 
 /// Gives trunk its action, and the options that all builds share.

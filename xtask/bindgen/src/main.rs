@@ -1,12 +1,12 @@
 //! Generates JavaScript bindings, in place of the program of `wasm-bindgen-cli`.
 //!
-//! Other projects can find this program in trunk's cache, so it takes every option that trunk can pass.
+//! It takes only the options that this project's builds need.
 
 use std::error::Error;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{Parser, ValueEnum};
+use clap::Parser;
 use wasm_bindgen_cli_support::Bindgen;
 
 /// Quorate's reduced build of wasm-bindgen. For further options, install wasm-bindgen-cli.
@@ -15,8 +15,8 @@ use wasm_bindgen_cli_support::Bindgen;
 struct Arguments {
     #[arg(required_unless_present = "version")]
     input: Option<PathBuf>,
-    #[arg(long, value_enum, default_value = "bundler")]
-    target: Target,
+    #[arg(long, value_parser = ["web"], required_unless_present = "version")]
+    target: Option<String>,
     #[arg(long, default_value = ".")]
     out_dir: PathBuf,
     #[arg(long)]
@@ -27,20 +27,8 @@ struct Arguments {
     no_demangle: bool,
     #[arg(long)]
     no_typescript: bool,
-    /// These have no effect any more
-    #[arg(long, aliases = ["reference-types"], overrides_with = "weak_refs")]
-    weak_refs: bool,
     #[arg(short = 'V', long)]
     version: bool,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum Target {
-    Bundler,
-    Web,
-    NoModules,
-    Nodejs,
-    Deno,
 }
 
 fn main() -> ExitCode {
@@ -59,18 +47,12 @@ fn run(arguments: Arguments) -> Result<(), Box<dyn Error>> {
         return Ok(());
     };
     let mut bindgen = Bindgen::new();
-    match arguments.target {
-        Target::Bundler => bindgen.bundler(true),
-        Target::Web => bindgen.web(true),
-        Target::NoModules => bindgen.no_modules(true),
-        Target::Nodejs => bindgen.nodejs(true),
-        Target::Deno => bindgen.deno(true),
-    }?;
     if let Some(name) = &arguments.out_name {
         bindgen.out_name(name);
     }
     // The library and the command line differ in their default for the module's path.
     bindgen
+        .web(true)?
         .input_path(input)
         .omit_default_module_path(false)
         .keep_debug(arguments.keep_debug)

@@ -30,17 +30,18 @@ pub(super) fn ensure(workspace: &Workspace) -> Result<Option<PathBuf>, Error> {
             "--package=quorate-bindgen",
         ]);
         process::run_aside(&mut cargo)?;
-        copy(&workspace.target().join("tool"), &directory).map_err(Error::file(&directory))?;
+        let program = workspace.target().join("tool").join(file_name());
+        copy(&program, &directory).map_err(Error::file(&directory))?;
     }
     Ok(Some(directory))
 }
 
-/// Copies the program from one directory to another.
-pub(super) fn copy(from: &Path, to: &Path) -> io::Result<()> {
+/// Copies the program into a directory.
+pub(super) fn copy(program: &Path, to: &Path) -> io::Result<()> {
     // Another process would run an interrupted copy.
     let partial = to.join(format!("partial-{}", std::process::id()));
     fs::create_dir_all(to)?;
-    fs::copy(from.join(file_name()), &partial)?;
+    fs::copy(program, &partial)?;
     fs::rename(&partial, to.join(file_name()))
 }
 

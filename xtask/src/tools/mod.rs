@@ -35,6 +35,7 @@ use crate::workspace::Workspace;
 
 pub(crate) use browser::headless_shell;
 pub(crate) use node::npm_install;
+pub(crate) use trunk_cache::TRUNK_BINDGEN_VERSION;
 
 /// Something a command needs on the machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -301,14 +302,8 @@ impl Toolbox {
 
 /// Installs what a plain `trunk serve` needs.
 pub(crate) fn prepare_for_trunk(workspace: &Workspace) -> Result<(), Error> {
-    let toolbox = Toolbox::complete(workspace, &[Tool::WasmTarget, Tool::WasmBindgen])?;
-    match toolbox.directories.first() {
-        Some(directory) => {
-            trunk_cache::provide(directory, &workspace.locked_version("wasm-bindgen")?)
-        }
-        // It is on PATH, where trunk looks first.
-        None => Ok(()),
-    }
+    Toolbox::complete(workspace, &[Tool::WasmTarget])?;
+    trunk_cache::provide(workspace)
 }
 
 /// Installs every tool and prints, alone on standard output, the line that puts them on PATH.
