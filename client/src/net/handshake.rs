@@ -1,4 +1,7 @@
-//! The opening handshake of a WebSocket (RFC 6455, section 4.1). That of `tokio-websockets` reads only 25 headers.
+//! The opening handshake of a WebSocket (RFC 6455, section 4.1).
+//!
+//! Proxies add headers to the response, and no WebSocket library lets its caller raise the limit on their number:
+//! `tokio-websockets` reads 25, `soketto` 32, `fastwebsockets` and `yawc` 100, and `tungstenite` 124.
 
 use std::io;
 
