@@ -25,7 +25,7 @@ import { start } from "./start.js";
 const MANY = 1 << 16;
 
 await init();
-const offer = message(KINDS.presence, "[]  ");
+const offer = message(KINDS.presence, "[] ");
 const nothing = new Doc().version();
 const [many, millions] = [await versionNaming(MANY), await versionNaming(7 << 20)];
 const [small, large] = [updateOf(1), updateOf(16)];

@@ -17,8 +17,8 @@ const ANSWER: u8 = 17;
 
 /// A reserved replica ID. In a sync request, the version vector's counter for this ID holds the sender's feature flags.
 ///
-/// The flags travel in the vector because releases up to 0.2.0 reject a sync request with an extra field. Those
-/// releases accept this entry as an unknown replica.
+/// The flags are sent there, because 0.9.0 rejects a sync request with a further field. They are also read from such a
+/// field, so that the next release can send that.
 const FEATURES: ReplicaId = ReplicaId {
     node: NodeId(0),
     incarnation: u64::MAX - 0x51,
@@ -73,12 +73,15 @@ impl Greeting {
         let mut table = DecodedTable::read(&mut reader)?;
         let seen = table.read_vector(&mut reader, &VersionVector::new())?;
         table.finish()?;
+        let flags = match reader.ahead() {
+            [] => seen.get(FEATURES),
+            _ => reader.varint()?,
+        };
         reader.finish()?;
         let mut context = VersionVector::new();
         for (replica, counter) in seen.iter().filter(|&(replica, _)| replica != FEATURES) {
             context.raise(replica, counter);
         }
-        let flags = seen.get(FEATURES);
         let greeting = Self {
             epoch,
             context,
@@ -220,4 +223,28 @@ pub fn read_hash(reader: &mut Reader<'_>) -> Result<u64, EncodingError> {
     let mut bytes = [0; 8];
     bytes.copy_from_slice(reader.take(8)?);
     Ok(u64::from_le_bytes(bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn flags_are_read_from_a_last_field_as_from_the_reserved_counter() {
+        let mut request = crate::Store::new(ReplicaId::default()).greeting();
+        request.accepts_partial = false;
+        request.context.raise(ReplicaId::first(NodeId(3)), 7);
+        let plain = request.encode();
+        let fields = codec::unframe(Kind::Sync, &plain).unwrap().ahead();
+        for flags in [1, 2, 3, 200] {
+            let with_field = codec::frame(Kind::Sync, |out| {
+                out.put(fields);
+                put_varint(out, flags);
+            });
+            let (decoded, found) = Greeting::decode_with_features(&with_field).unwrap();
+            assert_eq!((found, &decoded.context), (flags, &request.context));
+            let with_counter = request.clone().encode_with_features(flags);
+            assert_eq!(Ok(decoded), Greeting::decode(&with_counter));
+        }
+    }
 }

@@ -172,6 +172,13 @@ impl Link {
         self.options.is_read_only && !doc.injects(DocBug::AcceptsReadOnlyUpdates)
     }
 
+    /// Keeps an offer for the version that follows it. A shared channel never carries the stream.
+    pub(super) fn note_offer(&mut self, accepts_stream: bool) {
+        if self.options.role != Role::Broadcast {
+            self.offered = Some(accepts_stream);
+        }
+    }
+
     /// Notes that an update has arrived, which may be the sync response that the other side owes.
     pub(super) fn note_update(&mut self, is_response: bool) {
         if is_response && self.awaits == Awaits::Answer {

@@ -35,6 +35,8 @@ pub(super) const STREAM: u8 = 12;
 pub(super) const LAST_STREAM: u8 = STREAM + 3;
 /// A version in reply to [`PROBE`], from a side that lacks some of the prober's events and does not accept them.
 pub(super) const DECLINED: u8 = 16;
+/// The flags of an [offer](super::offer).
+pub(super) const OFFER: u8 = 17;
 
 /// The longest presence message that a server accepts, and the most presence that waits on a link.
 pub(super) const PRESENCE_BYTES: usize = 1 << 20;

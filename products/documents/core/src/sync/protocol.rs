@@ -13,7 +13,7 @@ use quorate_crdt::{Greeting, Replicated, Update};
 use super::limits::check_named_replicas;
 use super::link::{Awaits, Link};
 use super::message::{
-    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, PRESENCE, PROBE, REPORT,
+    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER, PRESENCE, PROBE, REPORT,
     Received, STORED, STREAM, UPDATE, VERSION,
 };
 use super::stream::Incoming;
@@ -204,10 +204,10 @@ impl SyncedDoc {
                 }
             }
             PRESENCE => match offer::decode(content) {
-                Some(_) if role == Role::Broadcast => {}
-                Some(accepts_stream) => link.offered = Some(accepts_stream),
+                Some(accepts_stream) => link.note_offer(accepts_stream),
                 None => self.on_presence(now, index, content)?,
             },
+            OFFER => link.note_offer(offer::decode_plain(content)?),
             PROBE => self.on_probe(index, content)?,
             REPORT | STORED | DECLINED => {
                 let confirmed = link.settle_probe(doc, &Greeting::decode(content)?, kind)?;

@@ -288,9 +288,16 @@ fn the_third_failure_of_the_stream_turns_it_off() {
         assert_eq!(end.hear(12, b"out of order"), expected);
         end.hear_same(VERSION);
     }
-    for (offer, expected) in [(&b"[]\t \n "[..], "update probe"), (OFFER, "stream probe")] {
+    for (kind, offer, expected) in [
+        (PRESENCE, &b"[]\t"[..], "update probe"),
+        (PRESENCE, OFFER, "stream probe"),
+        (17, &[0], "update probe"),
+        (17, &[1], "stream probe"),
+        (17, &[6], "update probe"),
+        (17, &[7], "stream probe"),
+    ] {
         let mut end = End::new(Peer);
-        end.hear(PRESENCE, offer);
+        end.hear(kind, offer);
         end.receive(VERSION, &end.doc.version()).unwrap();
         end.doc.set(1, "a", "1");
         end.doc.confirm(end.link);
