@@ -113,7 +113,8 @@ impl Directory {
 fn is_marked_closed(directory: &Path, length: usize) -> io::Result<bool> {
     let modified = |name| fs::metadata(directory.join(name))?.modified();
     Ok(match files::if_found(fs::read(directory.join(CLOSED)))? {
-        // A full disk took the file, but not its contents. Its time shows that no older release has written since.
+        // A full disk took the file, but not its contents. A power loss can undo the removal of a mark, so its time
+        // must show that nothing was written since.
         Some(mark) if mark.is_empty() && length > 0 => modified(CLOSED)? >= modified(JOURNAL)?,
         Some(mark) => mark == length.to_string().as_bytes(),
         None => false,

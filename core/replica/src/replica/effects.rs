@@ -152,8 +152,8 @@ pub enum ReplicaError {
 }
 
 impl Change {
-    /// Takes removed data out of the change that `store` has just made. A peer may not know of a removal yet, and one
-    /// of version 0.8.0 names what it has removed.
+    /// Takes removed data out of the change that `store` has just made. A peer may not know of a removal yet, and a
+    /// tombstone from its old file may name what was removed.
     pub(super) fn conceal_removals(&mut self, store: &Store) {
         match self {
             Self::Event(event) if event.payload.is_none() => {

@@ -60,13 +60,6 @@ pub enum TagStoreError {
         /// The name in the message.
         name: String,
     },
-    /// A message comes from a node without a cluster name, such as a plain [`Replica`](quorate_replica::Replica).
-    #[error("{node} has no cluster name; if it belongs to this cluster, stop it and fork its log")]
-    #[non_exhaustive]
-    UnnamedPeer {
-        /// The sender.
-        node: NodeId,
-    },
     /// A sender, or this node itself, is missing from the list of members.
     #[error("{node} is not a member of this cluster; add it to the members, or stop it")]
     #[non_exhaustive]

@@ -7,7 +7,7 @@
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
 //! - `holders` decides which reports still count, after a peer may have lost its disk.
 //! - `fill` merges a peer's snapshot, which arrives as a `stream`, into a `staging` copy.
-//! - `migrations` reads the logs and the messages that only earlier releases write.
+//! - `migrations` reads the logs that only earlier releases write.
 //!
 //! Nodes never split a write: a delta is sent whole, and a snapshot is merged into a copy. So each version
 //! of a node is a union of versions that nodes had between two writes. Tokens and atomic writes rest on that.

@@ -4,16 +4,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use quorate_base::codec::DecodeError;
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Delta, EncodingError, Epoch, ReplicaId};
+use quorate_crdt::{Delta, Epoch, ReplicaId};
 use quorate_replica::internal::replica::{Pending, check_maker};
 use quorate_replica::{Alarm, Signal, SyncMessage};
 
 use super::connection::Own;
 use super::envelope::{Part, Report, Unpacked, connection_id};
 use super::fill::Cancellation;
-use super::{Peer, TagStore, TagStoreError, migrations};
+use super::{Peer, TagStore, TagStoreError};
 
 /// The size of [`Early`], in messages of the largest size.
 const EARLY_MESSAGES: usize = 16;
@@ -51,12 +50,7 @@ impl TagStore {
         from: NodeId,
         bytes: &[u8],
     ) -> Result<(), TagStoreError> {
-        let envelope = match Unpacked::decode(bytes) {
-            Err(EncodingError::Decode(DecodeError::WrongKind { .. })) => {
-                return migrations::check_bare_message(from, bytes);
-            }
-            result => result?,
-        };
+        let envelope = Unpacked::decode(bytes)?;
         if envelope.cluster != self.config.name.as_bytes() {
             let name = String::from_utf8_lossy(envelope.cluster)
                 .chars()

@@ -47,9 +47,6 @@ pub enum TagReplicaError {
     /// A message has the name of another group.
     #[error("node {} belongs to another group: give all members the same `group`", .0.0)]
     OtherGroup(NodeId),
-    /// A message has no name of a group.
-    #[error("node {} runs Quorate 0.8.0, which has no `group`: upgrade it to sync with it", .0.0)]
-    Unnamed(NodeId),
     /// The host has reported a write that is not in flight.
     #[error("write {0} is not in flight: report the `io` of the last write, once")]
     UnknownWrite(u64),

@@ -41,12 +41,11 @@ impl Group {
         bytes: &[u8],
     ) -> Result<SyncMessage, TagReplicaError> {
         let (hash, frame) = bytes.split_at(self.0.len().min(bytes.len()));
-        match SyncMessage::decode(frame) {
-            Ok(message) if hash == self.0 => Ok(message),
-            Ok(_) => Err(TagReplicaError::OtherGroup(from)),
-            Err(_) if SyncMessage::decode(bytes).is_ok() => Err(TagReplicaError::Unnamed(from)),
-            Err(error) => Err(error.into()),
+        let message = SyncMessage::decode(frame)?;
+        if hash != self.0 {
+            return Err(TagReplicaError::OtherGroup(from));
         }
+        Ok(message)
     }
 }
 

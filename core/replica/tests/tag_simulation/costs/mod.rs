@@ -2,6 +2,7 @@
 
 mod replicas;
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use quorate_base::Micros;
@@ -332,9 +333,7 @@ fn a_wrong_time_raises_an_alarm_and_does_not_spread_to_other_writes() {
     cluster.step(2, cluster.now + YEAR, Input::Tick);
     cluster.step(2, cluster.now + YEAR, Input::Mutate(tag(9, 0)));
     cluster.converge();
-    assert!(
-        matches!(cluster.alarms[..], [Alarm::ClockSkew { author, .. }, ..] if author.node == id(2).node)
-    );
+    assert_matches!(cluster.alarms[..], [Alarm::ClockSkew { author, .. }, ..] if author.node == id(2).node);
     assert!(cluster.nodes[2].next_deadline() < cluster.now + Micros::from_secs(1));
     for node in 0..3 {
         cluster.write(node, tag(node, 0));

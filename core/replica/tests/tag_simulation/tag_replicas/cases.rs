@@ -1,5 +1,7 @@
 //! Single situations: members that are away or lose their files, groups, repeated calls and mistakes.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{ReplicaId, Store};
 use quorate_replica::{
@@ -122,7 +124,7 @@ fn mistakes_of_the_host_are_refused() {
     let other = world.open(1, file.clone()).err();
     assert_eq!(other, Some(TagReplicaError::OtherNode(NodeId(0))));
     let truncated = world.open(0, file[..20].to_vec()).err();
-    assert!(matches!(truncated, Some(TagReplicaError::Log(_))));
+    assert_matches!(truncated, Some(TagReplicaError::Log(_)));
 }
 
 #[test]
@@ -158,7 +160,7 @@ fn input_at_a_limit_is_accepted_and_input_beyond_it_is_refused() {
     let message = named(&SyncMessage::Ack { epoch, durable });
     for length in 0..message.len() {
         let received = replica.receive(START, NodeId(1), &message[..length]);
-        assert!(matches!(received, Err(TagReplicaError::Message(_))));
+        assert_matches!(received, Err(TagReplicaError::Message(_)));
     }
     let digest = Digest {
         live: 1,
@@ -192,9 +194,6 @@ fn a_file_of_0_8_0_adopts_the_group_before_any_edit() {
     assert_eq!(open_as("videos", &world.members[0].file), Some(refusal));
     assert_eq!(open_as("", &[]), Some(TagReplicaError::GroupName));
 
-    let message = include_bytes!("unnamed.message");
-    let received = world.members[1].replica.receive(START, NodeId(0), message);
-    assert_eq!(received, Err(TagReplicaError::Unnamed(NodeId(0))));
     world.crash(0);
     world.settle(5, None);
     world.assert_converged();
@@ -387,7 +386,7 @@ fn a_wrong_clock_is_reported_once_a_minute() {
         world.now = right;
         world.settle(1, None);
     }
-    let pauses = world.alarms.windows(2).map(|pair| pair[1] - pair[0]);
+    let pauses = world.alarms.array_windows().map(|[one, next]| *next - *one);
     let seconds: Vec<_> = pauses.map(|pause| pause.0 / 1_000_000).collect();
     assert_eq!(seconds, [60, 60]);
 }

@@ -1,5 +1,7 @@
 //! Damaged files, and their recovery.
 
+use std::assert_matches;
+
 use quorate_replica::{TagReplica, TagReplicaError};
 
 use super::world::World;
@@ -25,17 +27,15 @@ fn every_flipped_bit_is_refused_and_a_recovery_drops_only_its_record() {
             let mut file = whole.clone();
             file[at] ^= 1 << (at % 8);
             let refusal = world.open(0, file.clone()).err();
-            assert!(
-                matches!(refusal, Some(TagReplicaError::Log(_))),
-                "byte {at}"
-            );
+            assert_matches!(refusal, Some(TagReplicaError::Log(_)), "byte {at}");
 
             let write = writes.partition_point(|(end, _)| *end <= at);
             let recovered = TagReplica::damaged_record(&file);
             // The first two edits are followed by another of their author. Another version looks like a newer one.
             if write < 2 || (at == writes[write - 1].0 + 3 && file[at] != 0) {
-                assert!(
-                    matches!(recovered, Err(TagReplicaError::Unrecoverable(_))),
+                assert_matches!(
+                    recovered,
+                    Err(TagReplicaError::Unrecoverable(_)),
                     "byte {at}"
                 );
                 continue;

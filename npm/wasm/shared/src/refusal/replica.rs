@@ -22,7 +22,6 @@ impl From<TagReplicaError> for QuorateError {
             | TagReplicaError::Unrecoverable(_)
             | TagReplicaError::Message(_)
             | TagReplicaError::OtherGroup(_)
-            | TagReplicaError::Unnamed(_)
             | TagReplicaError::Replica(_) => Code::BadBytes,
         };
         QuorateError::new(code, error.to_string())

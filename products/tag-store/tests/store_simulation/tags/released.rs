@@ -18,8 +18,7 @@ const ADOPTED: &[u8] = include_bytes!("released/adopted.log");
 const PARTIAL: &[u8] =
     include_bytes!("../../../../../core/replica/tests/replica/codec/fixtures/partial.message");
 
-/// The first message of node 0 to node 1, with and without the setting `adopts_unnamed`.
-const HELLO: &str = "51520b01010051527369676e6c3500000000000000005cfd6a48";
+/// The first message of node 0 to node 1.
 const ENVELOPE: &str = "51521201047465737400000000000bff07a7d1c2b982824201001fd330b5";
 
 fn from_hex(text: &str) -> Vec<u8> {
@@ -91,10 +90,8 @@ fn an_envelope_has_the_released_bytes() {
 }
 
 #[test]
-fn a_node_that_is_adopting_the_name_is_tolerated_and_one_without_a_name_is_refused() {
+fn a_message_without_an_envelope_is_not_merged() {
     let mut store = open(1, &[]).unwrap();
-    assert_eq!(store.receive(START, id(0).node, &from_hex(HELLO)), Ok(()));
-    let refused = store.receive(START, id(0).node, PARTIAL);
-    assert!(matches!(refused, Err(TagStoreError::UnnamedPeer { .. })));
+    assert!(store.receive(START, id(0).node, PARTIAL).is_err());
     assert!(version(&store).is_empty());
 }
