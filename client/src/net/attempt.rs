@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
+use std::iter;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
-use std::{iter, mem};
 
 use futures_util::{FutureExt, SinkExt, StreamExt};
 use quorate_doc::sync::{Event, LinkId, LinkOptions, Role};
@@ -38,9 +38,6 @@ pub(super) struct Attempt<'a> {
     channel: Channel,
     link: LinkId,
     renewals: JoinSet<Result<String, String>>,
-    lends_ids: bool,
-    /// Whether a replica ID was requested since the last confirmation.
-    expects_id: bool,
     /// The last revision that the server was asked to confirm. `None` until its version has arrived.
     asked: Option<u64>,
     confirm_at: Option<Instant>,
@@ -58,6 +55,7 @@ impl<'a> Attempt<'a> {
             let first = session.first_token.get_or_insert(token);
             channel.push_text(format!("{}{first}", wire::FIRST_TOKEN));
         }
+        session.loan.reconnect();
         let link = session.shared.update(|state| {
             let link = state.synced.connect(LinkOptions::new(Role::Client));
             state.synced.start(link);
@@ -69,8 +67,6 @@ impl<'a> Attempt<'a> {
             channel,
             link,
             renewals: JoinSet::new(),
-            lends_ids: false,
-            expects_id: false,
             asked: None,
             confirm_at: None,
             synced_at: None,
@@ -122,8 +118,8 @@ impl<'a> Attempt<'a> {
         self.session.shared.update(|state| {
             let waiting = iter::from_fn(|| state.synced.next_message(self.link));
             self.channel.queue.extend(waiting.map(Message::binary));
-            if self.lends_ids && state.synced.is_drained(self.link) {
-                let ids = [state.synced.hand_over(), self.session.lent_id.take()];
+            if self.session.loan.is_offered() && state.synced.is_drained(self.link) {
+                let ids = [state.synced.hand_over(), self.session.loan.take()];
                 for last in ids.into_iter().flatten() {
                     self.channel.push_text(last.to_string());
                 }
@@ -156,14 +152,14 @@ impl<'a> Attempt<'a> {
             wire::READ_ONLY => self.session.report_read_only(true),
             wire::IDS => {
                 self.session.report_read_only(false);
-                self.lends_ids = true;
-                if !mem::replace(&mut self.session.has_asked_for_id, true) {
+                if self.session.loan.note_offer() {
                     self.channel.push_text(wire::IDS.to_owned());
-                    self.expects_id = true;
                 }
             }
             _ => {
-                self.session.lent_id = wire::last_event(text).or(self.session.lent_id);
+                if let Some(last_event) = wire::last_event(text) {
+                    self.session.loan.note_lent(last_event);
+                }
                 self.take_over();
             }
         }
@@ -227,8 +223,7 @@ impl<'a> Attempt<'a> {
     }
 
     fn answered(&mut self, revision: u64, failure: Option<Error>) {
-        // A confirmation can overtake the lent ID, and a server without one says nothing. Another round trip decides.
-        if mem::take(&mut self.expects_id) && self.session.lent_id.is_none() {
+        if self.session.loan.note_confirmation() {
             self.confirm();
             return;
         }
@@ -249,7 +244,7 @@ impl<'a> Attempt<'a> {
     /// Once the document is in sync, continues under the lent replica ID or returns it.
     fn take_over(&mut self) {
         if self.synced_at.is_some()
-            && let Some(last) = self.session.lent_id.take()
+            && let Some(last) = self.session.loan.take()
             && !self
                 .session
                 .shared

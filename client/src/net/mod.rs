@@ -4,6 +4,7 @@ mod attempt;
 mod connection;
 mod endpoint;
 mod handshake;
+mod loan;
 mod session;
 mod state;
 #[cfg(feature = "tls")]

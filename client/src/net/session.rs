@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use quorate_crdt::{Dot, Replicated};
+use quorate_crdt::Replicated;
 use tokio::sync::{Notify, watch};
 
 use super::endpoint::Endpoint;
+use super::loan::Loan;
 use super::state::{ConnectionState, Progress, Status};
 use super::token::Token;
 use crate::error::Error;
@@ -17,9 +18,7 @@ pub(super) struct Session {
     pub(super) token: Token,
     /// Proves after a reconnect that this client owns its presence.
     pub(super) first_token: Option<String>,
-    pub(super) has_asked_for_id: bool,
-    /// A replica ID that was lent before the document had everything written under it.
-    pub(super) lent_id: Option<Dot>,
+    pub(super) loan: Loan,
     pub(super) state: watch::Sender<ConnectionState>,
     pub(super) progress: watch::Sender<Progress>,
     /// Notified when the application waits for a confirmation.
@@ -52,8 +51,7 @@ impl Session {
             endpoint,
             token,
             first_token: None,
-            has_asked_for_id: false,
-            lent_id: None,
+            loan: Loan::default(),
             state: watch::Sender::new(state),
             progress: watch::Sender::default(),
             wanted: Arc::default(),

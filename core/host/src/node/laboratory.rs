@@ -42,29 +42,21 @@ impl Node {
     }
 
     /// The part of [`Node::poll`] that a laboratory needs.
+    ///
+    /// Like a full turn, it runs Raft's timers, hands committed entries to the state machine, sends messages and starts
+    /// the next write. It leaves out the roster, requests, audits and monitoring. A message's link is the ID of its
+    /// receiver, because a laboratory has no connections.
     #[doc(hidden)]
     pub fn poll_in_laboratory(&mut self, now: Micros) -> Option<Output> {
         self.now = self.now.max(now);
-        if self.outputs.is_empty()
-            && (core::mem::take(&mut self.needs_turn) || self.deadline() <= self.now)
-            && self.tick()
-        {
+        let needs_turn = self.outputs.is_empty()
+            && (core::mem::take(&mut self.needs_turn) || self.deadline() <= self.now);
+        if needs_turn && self.tick() {
             self.advance_machine().ok()?;
+            // While the node waits for more commands to share this round, it keeps its appends and its write.
             let is_held = self.pace(|_| {});
-            for message in self.outbox.take(is_held) {
-                let link = LinkId(message.to.0);
-                self.outputs.push_back(match snapshot_index(&message) {
-                    Some(index) => Output::SendSnapshot {
-                        link,
-                        index,
-                        message,
-                    },
-                    None => Output::Send {
-                        link,
-                        frame: Frame::Message(message),
-                    },
-                });
-            }
+            let messages = self.outbox.take(is_held);
+            self.outputs.extend(messages.into_iter().map(send_directly));
             if !is_held || self.is_round_unwritten() {
                 self.flush_journal();
             }
@@ -103,5 +95,20 @@ impl Node {
     #[doc(hidden)]
     pub fn take_stepped(&mut self) -> bool {
         core::mem::take(&mut self.has_stepped)
+    }
+}
+
+fn send_directly(message: raft::Message) -> Output {
+    let link = LinkId(message.to.0);
+    match snapshot_index(&message) {
+        Some(index) => Output::SendSnapshot {
+            link,
+            index,
+            message,
+        },
+        None => Output::Send {
+            link,
+            frame: Frame::Message(message),
+        },
     }
 }

@@ -27,6 +27,7 @@ use crate::doc::DocError;
 use crate::doc::json::{is_json, put_string};
 use owner::{Authority, Claim, Verdict};
 use participant::{CLOCK_LIMIT, Participant, close, key_of, parse};
+use table::LOCAL;
 
 /// The own state is repeated after this many ticks.
 const REPEAT_TICKS: u8 = 2;
@@ -40,15 +41,28 @@ const CLIENT_WEIGHT: usize = 4 << 20;
 const DOCUMENT_WEIGHT: usize = 16 << 20;
 const SMALL_WEIGHT: usize = 16 << 10;
 
+/// Entries to pass on to the links and to the application.
+#[derive(Default)]
+struct Announcement {
+    /// The list of participants, or `None` if peers need to hear nothing.
+    list: Option<Vec<u8>>,
+    /// Where the entries came from. They are not sent back there.
+    source: Source,
+    /// Whether a participant's state differs from before, so that the application must read it again.
+    has_changed: bool,
+    /// Whether the entry is that of the local participant, which stays silent on a link that it has left.
+    is_local: bool,
+}
+
 impl SyncedDoc {
     /// Returns the local participant's presence ID, as a JSON string. It is random unless you set it.
     pub fn participant_id(&self) -> &str {
-        &self.presence.all[0].id
+        &self.presence.local().id
     }
 
     /// Sets the local participant's presence ID. Call it before [`set_presence`](Self::set_presence).
     pub fn set_participant_id(&mut self, id: &str) {
-        let own = &mut self.presence.all[0];
+        let own = self.presence.local_mut();
         own.id.clear();
         put_string(&mut own.id, id);
         own.key = key_of(&own.id);
@@ -64,7 +78,7 @@ impl SyncedDoc {
         if state.is_some_and(|state| !is_json(state)) {
             return Err(DocError::NotJson);
         }
-        self.presence.all[0].state = state.filter(|state| *state != "null").map(String::from);
+        self.presence.local_mut().state = state.filter(|state| *state != "null").map(String::from);
         self.announce(true);
         Ok(())
     }
@@ -187,7 +201,7 @@ impl SyncedDoc {
             if verdict == Verdict::Ignore {
                 continue;
             }
-            if index == 0 {
+            if index == LOCAL {
                 is_disputed |= self.hear_own_id(&new);
             } else if new.is_probed {
                 // On a shared channel, the participant has heard the probe itself.
@@ -213,7 +227,12 @@ impl SyncedDoc {
                 known.silence = 0;
             }
         }
-        self.spread(close(relayed), source, has_changed, false);
+        self.spread(Announcement {
+            list: close(relayed),
+            source,
+            has_changed,
+            is_local: false,
+        });
         if is_disputed {
             self.announce(false);
         }
@@ -222,7 +241,7 @@ impl SyncedDoc {
 
     /// Handles an entry under the own ID. Returns whether this participant has to announce itself again.
     fn hear_own_id(&mut self, new: &Participant) -> bool {
-        let own = &mut self.presence.all[0];
+        let own = self.presence.local_mut();
         // Counting on from there would reach the limit, and peers would refuse every announcement.
         if !new.is_newer_than(own) || new.clock > own.clock.max(CLOCK_LIMIT / 2) {
             return false;
@@ -252,7 +271,7 @@ impl SyncedDoc {
                 self.probe_participant(index);
             }
         }
-        let own = &mut self.presence.all[0];
+        let own = self.presence.local_mut();
         if own.silence >= REPEAT_TICKS {
             own.silence = 0;
             if own.state.is_some() {
@@ -284,8 +303,13 @@ impl SyncedDoc {
     fn announce(&mut self, has_changed: bool) {
         self.presence.advance();
         let mut list = String::new();
-        self.presence.all[0].put(&mut list, true);
-        self.spread(close(list), Source::default(), has_changed, true);
+        self.presence.local().put(&mut list, true);
+        self.spread(Announcement {
+            list: close(list),
+            has_changed,
+            is_local: true,
+            ..Announcement::default()
+        });
     }
 
     /// Removes other participants. With `tells`, their departure is remembered and passed on.
@@ -304,31 +328,36 @@ impl SyncedDoc {
             }
             remembers
         });
-        self.spread(
-            close(list).filter(|_| tells),
-            Source::default(),
+        self.spread(Announcement {
+            list: close(list).filter(|_| tells),
             has_changed,
-            false,
-        );
+            ..Announcement::default()
+        });
     }
 
     /// Passes participants on to the links and to the application.
-    fn spread(&mut self, bytes: Option<Vec<u8>>, source: Source, has_changed: bool, is_own: bool) {
+    fn spread(&mut self, announcement: Announcement) {
+        let Announcement {
+            list,
+            source,
+            has_changed,
+            is_local,
+        } = announcement;
         self.weigh_presence();
-        if let Some(bytes) = &bytes {
+        if let Some(bytes) = &list {
             let shared = Arc::new(bytes.clone());
             for link in self
                 .links
                 .iter_mut()
                 .filter(|link| Some(link.id) != source.link)
             {
-                if !(is_own && link.has_left) {
+                if !(is_local && link.has_left) {
                     link.outbox.push_presence(Arc::clone(&shared));
                 }
             }
         }
-        if has_changed || bytes.is_some() {
-            let (bytes, origin) = (bytes.unwrap_or_default(), source.origin);
+        if has_changed || list.is_some() {
+            let (bytes, origin) = (list.unwrap_or_default(), source.origin);
             self.events.push_back(Event::Presence {
                 bytes,
                 has_changed,

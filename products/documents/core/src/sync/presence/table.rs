@@ -7,9 +7,12 @@ use alloc::vec::Vec;
 use super::owner::Claim;
 use super::participant::{Participant, close, key_of};
 
+/// The position of the local participant in [`Presence::all`].
+pub(super) const LOCAL: usize = 0;
+
 #[derive(Debug)]
 pub(in crate::sync) struct Presence {
-    /// The first is this replica.
+    /// The local participant, and then the others.
     pub(super) all: Vec<Participant>,
     /// The positions of the others in `all`, sorted by their keys.
     by_key: Vec<usize>,
@@ -36,6 +39,15 @@ impl Presence {
         }
     }
 
+    /// The participant of this replica.
+    pub(super) fn local(&self) -> &Participant {
+        &self.all[LOCAL]
+    }
+
+    pub(super) fn local_mut(&mut self) -> &mut Participant {
+        &mut self.all[LOCAL]
+    }
+
     /// Everyone who is here, as a message; `None` if there are no participants.
     pub(in crate::sync) fn encode(&self, with_own: bool) -> Option<Vec<u8>> {
         let mut list = String::new();
@@ -49,7 +61,7 @@ impl Presence {
 
     /// A message that says that this replica has left; `None` if it is not here.
     pub(in crate::sync) fn farewell(&self) -> Option<Vec<u8>> {
-        let (own, mut list) = (&self.all[0], String::new());
+        let (own, mut list) = (self.local(), String::new());
         own.state.as_ref()?;
         own.put(&mut list, false);
         close(list)
@@ -64,7 +76,10 @@ impl Presence {
 
     pub(in crate::sync) fn check_invariants(&self) {
         assert_eq!(self.by_key.len(), self.all.len() - 1);
-        assert!(!self.by_key.contains(&0), "the index has only the others");
+        assert!(
+            !self.by_key.contains(&LOCAL),
+            "the index has only the others"
+        );
         assert!(
             self.by_key
                 .is_sorted_by(|&one, &next| self.all[one].key < self.all[next].key)
@@ -78,13 +93,13 @@ impl Presence {
 
     /// Makes the next announcement win over a departure that others remember.
     pub(in crate::sync) fn advance(&mut self) {
-        self.all[0].clock += 1;
+        self.local_mut().clock += 1;
     }
 
     /// The position of a participant in `all`, or the argument for [`insert`](Self::insert).
     pub(super) fn find(&self, key: u64) -> Result<usize, usize> {
-        if self.all[0].key == key {
-            return Ok(0);
+        if self.local().key == key {
+            return Ok(LOCAL);
         }
         let rank = self.by_key.partition_point(|&at| self.all[at].key < key);
         let found = self.by_key.get(rank).copied();

@@ -16,40 +16,69 @@ const BASE: i64 = 256 - ZERO as i64;
 /// Its last digit is odd. So it does not end with zero, which a position forbids, and the even digits that [`tagged`]
 /// appends can be told from it.
 pub(in crate::doc) fn between(low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
-    // `gap` is `high - low` if both are cut to `len` digits, in units of the last of those digits.
-    let mut gap = i64::from(high.is_none());
-    let mut len = 0;
-    let high = high.unwrap_or_default();
-    let refine = |gap: i64, len: usize| gap * BASE + digit(high, len) - digit(low, len);
-    // A gap of 3 has two numbers inside it, of which one is odd. Only faulty replicas make neighbours that never reach
-    // that gap. For them, the loop ends after the last digit.
-    while (0..3).contains(&gap) && len <= low.len().max(high.len()) {
-        gap = refine(gap, len);
-        len += 1;
+    let mut gap = Gap::new(low, high);
+    // A width of 3 has two numbers inside it, of which one is odd. Only faulty replicas make neighbours that never
+    // reach that width. For them, the loop ends after the last digit.
+    while (0..3).contains(&gap.width) && gap.digits <= low.len().max(gap.high.len()) {
+        gap.add_digit();
     }
     // If the gap opens only well beyond the end of the shorter neighbour, insertions are repeating at one spot.
-    let extra_digits = len.saturating_sub(low.len().min(high.len()) + 2).min(3);
+    let shorter = low.len().min(gap.high.len());
+    let extra_digits = gap.digits.saturating_sub(shorter + 2).min(3);
     for _ in 0..extra_digits {
-        gap = refine(gap, len);
-        len += 1;
+        gap.add_digit();
     }
-    // The result is `low + carry`: in the middle of the gap, or else beside the longer neighbour.
-    let mut carry = match extra_digits {
-        0 => gap / 2,
-        _ if low.len() > high.len() => 1,
-        _ => gap - 2,
+    let above_low = if extra_digits == 0 {
+        gap.width / 2
+    } else if low.len() > gap.high.len() {
+        1
+    } else {
+        gap.width - 2
+    };
+    let above_low = above_low.max(1);
+    // The distance is at most `width - 2`, so one more still stays below `high`.
+    let is_even = (digit(low, gap.digits - 1) + above_low) % 2 == 0;
+    add(low, gap.digits, above_low + i64::from(is_even))
+}
+
+/// The distance between two fractions, if both are cut to the same number of digits.
+struct Gap<'a> {
+    low: &'a [u8],
+    /// The digits after the point, of which the number 1 has none.
+    high: &'a [u8],
+    digits: usize,
+    /// `high - low`, in units of the last digit.
+    width: i64,
+}
+
+impl<'a> Gap<'a> {
+    /// Starts before the first digit, where only a `high` of 1 differs from `low`.
+    fn new(low: &'a [u8], high: Option<&'a [u8]>) -> Self {
+        Self {
+            low,
+            high: high.unwrap_or_default(),
+            digits: 0,
+            width: i64::from(high.is_none()),
+        }
     }
-    .max(1);
-    // Add 1 if the last digit would be even. `carry` is at most `gap - 2`, so the result stays below `high`.
-    carry += (digit(low, len - 1) + carry + 1) % 2;
-    let mut fraction = alloc::vec![0; len];
-    while len > 0 {
-        len -= 1;
-        carry += digit(low, len);
-        fraction[len] = ZERO + (carry % BASE).to_le_bytes()[0];
+
+    fn add_digit(&mut self) {
+        let difference = digit(self.high, self.digits) - digit(self.low, self.digits);
+        self.width = self.width * BASE + difference;
+        self.digits += 1;
+    }
+}
+
+/// Cuts or pads a fraction to `digits` digits, and adds `units` of the last one, as in written addition.
+fn add(fraction: &[u8], digits: usize, units: i64) -> Vec<u8> {
+    let mut sum = alloc::vec![0; digits];
+    let mut carry = units;
+    for index in (0..digits).rev() {
+        carry += digit(fraction, index);
+        sum[index] = ZERO + (carry % BASE).to_le_bytes()[0];
         carry /= BASE;
     }
-    fraction
+    sum
 }
 
 /// Appends a number in even digits, so that results of [`between`] with different tags never coincide.
