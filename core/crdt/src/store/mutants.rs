@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use super::Store;
 use super::tombstones::Tombstones;
 use crate::{
-    Bug, Epoch, FullState, LiveEvent, MergeReport, Path, ReplicaId, Table, Tombstone,
-    VersionVector, Write,
+    Bug, Epoch, FullState, LiveEvent, MergeReport, ReplicaId, Table, Tombstone, VersionVector,
+    Write,
 };
 
 impl Store {
@@ -73,7 +73,7 @@ impl Store {
                 .map(LiveEvent::from)
                 .collect();
             for event in &above {
-                self.live.remove(event.dot, &Path::root());
+                self.live.remove(event.dot);
             }
             removed.extend(above);
             self.truncate_events(author, agreed);

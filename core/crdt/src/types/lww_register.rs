@@ -184,10 +184,12 @@ pub fn newest_stamp(
     live: &[LiveEvent],
     is_register: impl Fn(PathRef<'_>) -> bool,
 ) -> Option<(Stamp, Dot)> {
-    live.iter()
-        .filter(|event| is_register(event.path.as_ref()))
-        .filter_map(|event| Some((Stamp::split(&event.payload)?.0, event.dot)))
-        .max()
+    let stamp_of = |event: &LiveEvent| {
+        // Most events have no payload, which is quicker to see than the type at their path.
+        let (stamp, _) = Stamp::split(&event.payload)?;
+        is_register(event.path.as_ref()).then_some((stamp, event.dot))
+    };
+    live.iter().filter_map(stamp_of).max()
 }
 
 /// Returns the value of the register at `path`, or `None` if the register is empty or its value is not a valid `V`.
