@@ -139,7 +139,7 @@ impl Drop for Directory {
 /// The host numbers its unfinished files. Other names with their prefix belong to someone else.
 fn is_unfinished(name: &str) -> bool {
     name.strip_prefix(TEMPORARY_PREFIX).is_some_and(|rest| {
-        let number = rest.strip_prefix("incoming-").unwrap_or(rest);
+        let number = rest.trim_prefix("incoming-");
         number.parse::<u64>().is_ok()
     })
 }

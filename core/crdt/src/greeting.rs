@@ -22,7 +22,6 @@ use alloc::vec::Vec;
 
 use super::{ApplyError, Delta, Dot, Epoch, FullState, ReplicaId, StoreError, VersionVector};
 use crate::Micros;
-use crate::collections::integers::decimal;
 
 /// A sync request: a replica's version vector and a hash of its content.
 ///
@@ -100,8 +99,7 @@ pub enum ReconcileError {
     Id(#[from] StoreError),
     /// The two sides have different counter totals for one replica ID, and their last common value is no longer known.
     #[error(
-        "cannot reconcile: {replica} counted {} here and {} there, from an unknown common value",
-        decimal(*.here), decimal(*.there)
+        "cannot reconcile: {replica} counted {here} here and {there} there, from an unknown common value"
     )]
     Rows {
         /// The replica whose counter entry differs.

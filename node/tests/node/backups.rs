@@ -1,5 +1,6 @@
 //! Backups, and new groups that start from them.
 
+use std::assert_matches;
 use std::fs;
 
 use quorate_node::{Error, Node, NodeId, StartError, Uncertainty};
@@ -18,7 +19,7 @@ async fn a_restored_group_has_the_backup_and_refuses_old_members_and_sessions() 
         }
         node.propose(put("a", "2")).await.unwrap();
         group.node(2).backup(&backup).await.unwrap();
-        assert!(matches!(node.backup(&backup).await, Err(Error::Backup(_))));
+        assert_matches!(node.backup(&backup).await, Err(Error::Backup(_)));
         node.propose(put("a", "after")).await.unwrap();
         group.close(1).await;
         Node::<Store>::open(group.config(100)).await.unwrap_err();
@@ -27,15 +28,12 @@ async fn a_restored_group_has_the_backup_and_refuses_old_members_and_sessions() 
             .unwrap_err();
         fs::remove_dir_all(group.directory(1)).unwrap();
         let running = Node::<Store>::restore(group.config(1), group.directory(2)).await;
-        assert!(matches!(running, Err(StartError::DirectoryInUse(_))));
+        assert_matches!(running, Err(StartError::DirectoryInUse(_)));
 
         let restored = group.insert(Node::restore(group.config(1), &backup).await.unwrap());
         group.switch.wait_for_redials().await;
         let stale = restored.call(session, 2, put("a", "stale")).await;
-        assert!(matches!(
-            stale,
-            Err(Error::Unknown(Uncertainty::Session(_)))
-        ));
+        assert_matches!(stale, Err(Error::Unknown(Uncertainty::Session(_))));
         let joined = group.join(3).await;
         restored.add_voter(NodeId(3)).await.unwrap();
         assert_eq!(joined.read(Store::clone).await.unwrap().written, ["1", "2"]);
@@ -59,7 +57,7 @@ async fn a_damaged_backup_is_refused() {
             let error = Node::<Store>::restore(group.config(2), &backup)
                 .await
                 .unwrap_err();
-            assert!(matches!(error, StartError::Rejected { directory, .. } if directory == backup));
+            assert_matches!(error, StartError::Rejected { directory, .. } if directory == backup);
         }
         fs::write(&path, intact).unwrap();
     }

@@ -1,5 +1,7 @@
 //! State machines that are slow, panic, differ or are out of date.
 
+use std::assert_matches;
+
 use quorate_node::{Error, Node, NodeId, OnDivergence, Refusal, Role, StateMachine, Stop};
 use serde::{Deserialize, Serialize};
 
@@ -57,9 +59,7 @@ async fn a_panic_in_apply_stops_the_node_and_ends_its_requests() {
     let error = node.propose(Command::Panic).await.unwrap_err();
     assert!(!error.had_no_effect());
     let reason = eventually(node.closed()).await;
-    assert!(
-        matches!(&reason, Stop::Machine(text) if text.starts_with("entry 4 ") && text.contains("as requested"))
-    );
+    assert_matches!(&reason, Stop::Machine(text) if text.starts_with("entry 4 ") && text.contains("as requested"));
     assert_eq!(
         (node.status().role, node.status().leader),
         (Role::Follower, None)
@@ -110,7 +110,7 @@ async fn an_outvoted_node_stops_and_returns_only_with_correct_code() {
     let wrong = Node::<WrongStore>::open(group.config(3)).await.unwrap();
     group.node(1).propose(put("a", "1")).await.unwrap();
     let reason = eventually(wrong.closed()).await;
-    assert!(matches!(reason, Stop::Diverged(_)), "{reason}");
+    assert_matches!(reason, Stop::Diverged(_), "{reason}");
     assert!(wrong.read_local(|_| ()).await.is_err());
 
     let again = Node::<WrongStore>::open(group.config(3)).await;

@@ -1,5 +1,6 @@
 //! Membership changes and leadership.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use quorate_node::{Config, Error, Node, NodeId, Refusal, Stop};
@@ -23,7 +24,7 @@ async fn a_failed_member_is_replaced_by_a_node_that_dials_in() {
 
     let reuse = group.on_leader(async |it| it.add_voter(NodeId(3)).await);
     let reuse = reuse.await;
-    assert!(matches!(reuse, Err(Error::Refused(Refusal::Excluded(_)))));
+    assert_matches!(reuse, Err(Error::Refused(Refusal::Excluded(_))));
 }
 
 #[tokio::test]
@@ -35,7 +36,7 @@ async fn a_removed_leader_stops_and_the_others_continue() {
     removal.await.unwrap();
     let reason = eventually(leader.closed()).await;
     group.switch.plug(id.0, None);
-    assert!(matches!(reason, Stop::Excluded(_)), "{reason}");
+    assert_matches!(reason, Stop::Excluded(_), "{reason}");
     group
         .node(id.0 % 3 + 1)
         .propose(put("a", "1"))
@@ -57,7 +58,7 @@ async fn leadership_is_transferred_on_request_and_on_close() {
     }
     founder.transfer_leadership(NodeId(2)).await.unwrap();
     let refused = group.node(3).add_learner(NodeId(6)).await;
-    assert!(matches!(refused, Err(Error::Refused(_))), "{refused:?}");
+    assert_matches!(refused, Err(Error::Refused(_)));
     group.close(1).await;
 
     for id in 2..=5 {

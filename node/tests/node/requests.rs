@@ -1,5 +1,7 @@
 //! Commands, sessions and reads, and how they fail.
 
+use std::assert_matches;
+
 use quorate_node::{Error, Node, NodeId, Refusal, Uncertainty};
 use tokio::task::JoinSet;
 
@@ -43,7 +45,7 @@ async fn a_call_with_an_unknown_outcome_can_be_repeated_on_another_node() {
     group.switch.isolate(Some(id));
     let impatient = leader.with_timeout(SHORT);
     let error = impatient.call(session, 1, put("a", "1")).await.unwrap_err();
-    assert!(matches!(error, Error::Unknown(_)), "{error}");
+    assert_matches!(error, Error::Unknown(_), "{error}");
     assert!(!error.had_no_effect());
     group.switch.isolate(None);
     group.close(id).await;
@@ -67,10 +69,7 @@ async fn a_refused_command_never_runs() {
 
     group.insert(Node::create(group.config(2), voters).await.unwrap());
     let large = node.propose(put("a", &"x".repeat(16 << 20))).await;
-    assert!(matches!(
-        large,
-        Err(Error::Refused(Refusal::TooLarge { .. }))
-    ));
+    assert_matches!(large, Err(Error::Refused(Refusal::TooLarge { .. })));
     node.propose(put("b", "2")).await.unwrap();
     assert_eq!(get(&node, "a").await, None);
 }

@@ -1,5 +1,6 @@
 //! Writing, sending and loading snapshots.
 
+use std::assert_matches;
 use std::fs;
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
@@ -132,7 +133,7 @@ async fn a_damaged_snapshot_is_not_loaded() {
     group.close(1).await;
     damage_snapshot(&group, 1);
     let error = Node::<Store>::open(group.config(1)).await.unwrap_err();
-    assert!(matches!(error, StartError::Stopped(_)), "{error}");
+    assert_matches!(error, StartError::Stopped(_), "{error}");
     assert!(error.to_string().contains("damaged"), "{error}");
 }
 

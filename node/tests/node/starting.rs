@@ -1,5 +1,6 @@
 //! Creating, opening and closing a node.
 
+use std::assert_matches;
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 
@@ -57,7 +58,7 @@ async fn a_directory_is_locked_until_its_node_has_stopped() {
     let node = Node::<Store>::create(group.config(1), [NodeId(1)]).await;
     let node = node.unwrap();
     let second = Node::<Store>::open(group.config(1)).await;
-    assert!(matches!(second, Err(StartError::DirectoryInUse(_))));
+    assert_matches!(second, Err(StartError::DirectoryInUse(_)));
 
     // Dropping the last handle stops the node.
     let mut status = node.watch();
@@ -71,12 +72,12 @@ async fn bad_settings_are_reported() {
     let group = Group::new(1).await;
     let short = Config::new(NodeId(2), group.directory(2), "short");
     let short = Node::<Store>::join(short).await;
-    assert!(matches!(short, Err(StartError::ShortSecret)));
+    assert_matches!(short, Err(StartError::ShortSecret));
 
     let taken = group.node(1).local_addr();
     assert!(taken.ip().is_loopback());
     let taken = Node::<Store>::join(group.config(2).listen(taken.to_string())).await;
-    assert!(matches!(taken, Err(StartError::Listen { .. })));
+    assert_matches!(taken, Err(StartError::Listen { .. }));
 
     let no_voters = Node::create(group.config(2), []).await;
     assert_eq!(rejection(no_voters), OpenError::NotAFounder(NodeId(2)));
@@ -96,7 +97,7 @@ async fn a_node_that_is_created_again_after_losing_its_disk_is_excluded() {
     fs::remove_dir_all(group.directory(3)).unwrap();
     let node = Node::<Store>::create(group.config(3), [1, 2, 3].map(NodeId)).await;
     let reason = eventually(node.unwrap().closed()).await;
-    assert!(matches!(reason, Stop::Excluded(_)), "{reason}");
+    assert_matches!(reason, Stop::Excluded(_), "{reason}");
 }
 
 #[tokio::test]
@@ -109,7 +110,7 @@ async fn the_files_are_private_and_deleting_them_stops_the_node() {
     }
     fs::remove_dir_all(directory).unwrap();
     node.propose(put("a", "2")).await.unwrap_err();
-    assert!(matches!(node.closed().await, Stop::Storage(_)));
+    assert_matches!(node.closed().await, Stop::Storage(_));
 }
 
 #[tokio::test]
@@ -137,10 +138,10 @@ async fn a_rollback_needs_a_lowered_version() {
     wait_for(&node, |it| it.version == 2).await;
     node.propose(put("a", "1")).await.unwrap();
     node.close().await.unwrap();
-    assert!(matches!(
+    assert_matches!(
         rejection(Node::open(config(1)).await),
         OpenError::Outdated(_)
-    ));
+    );
     let node = Node::<Store>::open(config(2)).await.unwrap();
     node.lower_version(1).await.unwrap();
     node.close().await.unwrap();

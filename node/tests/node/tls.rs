@@ -1,5 +1,6 @@
 //! Encrypted connections. The tests need the program `openssl`.
 
+use std::assert_matches;
 use std::process::Command;
 
 use quorate_node::{Node, NodeId, StartError};
@@ -18,7 +19,7 @@ fn certificate() -> Vec<u8> {
 async fn only_nodes_that_trust_the_certificate_connect() {
     let (mut group, own, other) = (Group::empty(), certificate(), certificate());
     let invalid = Node::<Store>::join(group.config(1).tls(&*own, "no key", &*own)).await;
-    assert!(matches!(invalid, Err(StartError::Tls(_))));
+    assert_matches!(invalid, Err(StartError::Tls(_)));
     let config = group.config(1).tls(&*own, &*own, &*own);
     let leader = group.insert(Node::create(config, [NodeId(1)]).await.unwrap());
     let value = "x".repeat(400_000);
@@ -43,7 +44,7 @@ async fn a_node_checks_its_own_certificate_and_reloads_it() {
     let (mut group, old, new) = (Group::empty(), certificate(), certificate());
     let config = group.config(1).tls(&*old, &*old, &*old);
     let misnamed = Node::<Store>::join(config.clone().advertise("localhost:1")).await;
-    assert!(matches!(misnamed, Err(StartError::Tls(_))));
+    assert_matches!(misnamed, Err(StartError::Tls(_)));
     let leader = group.insert(Node::create(config, [NodeId(1)]).await.unwrap());
     leader.set_tls(&*new, &*new, &*new).unwrap();
     for (key, authorities) in [(&*new, &*old), (&*old, &*new)] {

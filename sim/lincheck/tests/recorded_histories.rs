@@ -5,6 +5,7 @@
     reason = "a test that cannot be set up has failed"
 )]
 
+use std::assert_matches;
 use std::path::{Path, PathBuf};
 
 use quorate_lincheck::format::{Format, Recorded};
@@ -40,10 +41,7 @@ fn a_hard_history_and_each_of_its_keys_take_few_steps() {
         let lines: Vec<&str> = text.lines().filter(|line| line.contains(&part)).collect();
         let recorded = Recorded::read(&lines.join("\n"), Format::KeyValue).unwrap();
         let report = recorded.check(DEFAULT_STEPS);
-        assert!(
-            matches!(report.verdict, Verdict::NotLinearizable(_)),
-            "{part}"
-        );
+        assert_matches!(report.verdict, Verdict::NotLinearizable(_), "{part}");
         assert!(report.steps < 50_000, "{part}: {} steps", report.steps);
     }
 }

@@ -65,8 +65,6 @@ impl Status {
                 peer["address"].as_str().unwrap_or_default()
             )?;
         }
-        is_healthy
-            .then_some(())
-            .ok_or_else(|| "the cluster is not healthy; the nodes' logs say why".into())
+        is_healthy.ok_or_else(|| "the cluster is not healthy; the nodes' logs say why".into())
     }
 }

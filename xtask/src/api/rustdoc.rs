@@ -169,7 +169,7 @@ fn one_line(code: &str) -> String {
         .replace(", )", ")")
         .replace(", }", " }");
     let line = line.trim_end_matches([',', ';', '{', ' ']);
-    line.strip_prefix("pub ").unwrap_or(line).to_owned()
+    line.trim_prefix("pub ").to_owned()
 }
 
 #[cfg(test)]

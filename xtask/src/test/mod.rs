@@ -191,7 +191,9 @@ fn run_plan(workspace: &Workspace, plan: &Plan) -> Report {
         selection: plan.selection,
         parts: &plan.parts,
         is_full: plan.is_full,
-        has_several_lanes: suites.windows(2).any(|two| two[0].lane() != two[1].lane()),
+        has_several_lanes: suites
+            .array_windows()
+            .any(|[one, next]| one.lane() != next.lane()),
     };
     thread::scope(|scope| {
         let lanes = [Lane::Native, Lane::Package, Lane::Page].map(|lane| {

@@ -107,6 +107,8 @@ fn hash(bytes: [u8; 8]) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
     use crate::Random;
     use crate::codec::{Kind, frame};
@@ -132,10 +134,10 @@ mod tests {
         };
         assert_eq!(read(5, 2).unwrap(), [b'Q', b'R', 2, 7, 8, 7, 8, 7, 8, 7, 9]);
         for (len, back) in [(5, 0), (5, 6), (65, 2)] {
-            assert!(matches!(
+            assert_matches!(
                 read(len, back),
                 Err(DecodeError::BadValue { offset: 7, .. })
-            ));
+            );
         }
     }
 }

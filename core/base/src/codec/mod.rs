@@ -340,6 +340,8 @@ fn trailer(hash: u64) -> [u8; TRAILER] {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
 
     #[test]
@@ -362,10 +364,7 @@ mod tests {
     fn a_count_larger_than_the_input_is_refused_before_memory_is_reserved() {
         let bytes = frame(Kind::State, |out| put_varint(out, u64::MAX / 2));
         let mut reader = unframe(Kind::State, &bytes).unwrap();
-        assert!(matches!(
-            reader.count(1),
-            Err(DecodeError::Truncated { .. })
-        ));
+        assert_matches!(reader.count(1), Err(DecodeError::Truncated { .. }));
     }
 
     #[test]

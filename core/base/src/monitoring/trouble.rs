@@ -150,6 +150,7 @@ impl Uptime {
 #[cfg(test)]
 mod tests {
     use alloc::vec::Vec;
+    use core::assert_matches;
 
     use super::*;
     use crate::Random;
@@ -221,7 +222,7 @@ mod tests {
             assert_eq!(rest, []);
             for [(_, first), (_, second)] in pairs {
                 assert!(!matches!(first, Change::Ended { .. }));
-                assert!(matches!(second, Change::Ended { .. }));
+                assert_matches!(second, Change::Ended { .. });
             }
             for window in changes.windows(11) {
                 assert!(window[10].0 - window[0].0 >= 60, "seed {seed}: {window:?}");

@@ -17,7 +17,7 @@ use super::single::put_single_event;
 use super::times::{TimeBase, TimesDecoder, TimesEncoder};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::collections::integers::{narrow, sort};
+use crate::collections::integers::narrow;
 use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
 use crate::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
@@ -255,7 +255,7 @@ impl<'a> DotColumns<'a> {
             (index as u128) << 96 | u128::from(skipped) << 32 | u128::from(position)
         };
         let mut keys: Vec<u128> = (0..).zip(self.iter()).map(key).collect();
-        sort(&mut keys);
+        keys.sort_unstable();
         let position_of = |key| narrow::<_, u32>(key & u128::from(u32::MAX));
         keys.into_iter().map(position_of).collect()
     }

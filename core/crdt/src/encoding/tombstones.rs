@@ -136,7 +136,7 @@ fn read_tombstone_paths(
     let count = reader.count(1)?;
     let new_paths = DecodedPaths::read(reader, count)?;
     let new_paths: Vec<&[u8]> = new_paths.iter().collect();
-    let is_repeated = new_paths.windows(2).any(|pair| pair[0] == pair[1]);
+    let is_repeated = new_paths.array_windows().any(|[one, next]| one == next);
     if is_repeated || have_common_path(&new_paths, live) {
         return Err(Reader::bad_value(offset, "a list of new paths"));
     }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 use core::cmp::Ordering;
 
-use crate::collections::integers::{narrow, sort};
+use crate::collections::integers::narrow;
 
 /// Returns the indices of `paths` in sorted order. The sort is stable.
 ///
@@ -39,7 +39,7 @@ pub fn order_of(paths: &[&[u8]]) -> Vec<usize> {
             let len = rest.len().min(LEN_CONTINUES) as u128;
             *key = u128::from(first_word(rest)) << 64 | len << INDEX_BITS | *key & INDEX_MASK;
         }
-        sort(keys);
+        keys.sort_unstable();
         for tied in keys.chunk_by(|a, b| a >> INDEX_BITS == b >> INDEX_BITS) {
             let end = start + tied.len();
             if tied.len() > 1 && tied[0] >> INDEX_BITS & 0xff == LEN_CONTINUES as u128 {

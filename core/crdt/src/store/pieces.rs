@@ -383,7 +383,6 @@ impl Merger {
     fn check_within_snapshot(&self, dot: Dot) -> Result<(), ApplyError> {
         self.upto
             .contains(dot)
-            .then_some(())
             .ok_or(ApplyError::OutsideContext { dot })
     }
 }
@@ -391,7 +390,5 @@ impl Merger {
 /// Sets `last` to `dot`, and fails unless the dots ascend. The store keeps each author's events sorted by counter, and
 /// could not find an event that was inserted out of order.
 fn check_ascending(last: &mut Option<Dot>, dot: Dot) -> Result<(), ApplyError> {
-    (last.replace(dot) < Some(dot))
-        .then_some(())
-        .ok_or(ApplyError::OutOfOrder { dot })
+    (last.replace(dot) < Some(dot)).ok_or(ApplyError::OutOfOrder { dot })
 }

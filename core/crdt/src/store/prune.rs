@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 use super::Store;
 use super::auto_prune::{DEFAULT_LIMIT, kept_of};
 use crate::Micros;
-use crate::collections::integers::{narrow, sort};
+use crate::collections::integers::narrow;
 use crate::{Dot, ReplicaId, VersionVector};
 
 /// Options that select the tombstones to prune.
@@ -208,7 +208,7 @@ pub(super) fn raise_over_oldest(
         .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))
         .collect();
     if count < sort_keys.len() {
-        sort(&mut sort_keys);
+        sort_keys.sort_unstable();
     }
     let mut oldest = Vec::new();
     for key in sort_keys.iter().take(count) {

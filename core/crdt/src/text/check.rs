@@ -80,10 +80,10 @@ impl Layers {
             assert!(!layer.is_empty(), "an empty layer is kept");
             layer.check_invariants();
         }
-        for pair in self.0.windows(2) {
-            for (run, text) in pair[1].iter() {
+        for [one, next] in self.0.array_windows() {
+            for (run, text) in next.iter() {
                 let mut parts = Parts::of(run, text);
-                while let Some(part) = parts.next_in(&pair[0]) {
+                while let Some(part) = parts.next_in(one) {
                     let above = part.present.expect("a hidden character has one above it");
                     assert!(above.run.dot < part.run.dot, "the lowest dot is on top");
                 }

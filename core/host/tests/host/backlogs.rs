@@ -1,5 +1,7 @@
 //! The backlog of a slow state machine, against a sum over the log.
 
+use std::assert_matches;
+
 use quorate_base::Random;
 use quorate_host::{Output, Refusal, Request, Task, Uncertainty, Warning};
 use quorate_raft::sessions::SessionError;
@@ -66,10 +68,7 @@ fn check_backlog(mut driver: Driver, limit: u64) {
             Uncertainty::Session(SessionError::Expired { session: SESSION }).into()
         };
         for output in outputs {
-            assert!(
-                matches!(&output, Output::Failed { error, .. } if *error == expected),
-                "{output:?}"
-            );
+            assert_matches!(&output, Output::Failed { error, .. } if *error == expected);
         }
     }
     assert!(warnings > 5, "{warnings}");

@@ -1,5 +1,7 @@
 //! How much of its log a leader keeps for a member that is behind.
 
+use std::assert_matches;
+
 use quorate_base::NodeId;
 use quorate_host::{Change, Output, Request, Task, Warning};
 
@@ -79,8 +81,11 @@ fn each_snapshot_that_a_member_needs_again_is_reported_and_gives_it_more_time() 
     }
     assert_eq!(sent_at.len(), 5, "{sent_at:?}");
     // The limit is about eight commands. It grows by a factor of four, twice.
-    for (times, expected) in sent_at.windows(2).zip([4..16, 26..42, 110..140, 110..140]) {
-        assert!(expected.contains(&(times[1] - times[0])), "{sent_at:?}");
+    for ([one, next], expected) in sent_at
+        .array_windows()
+        .zip([4..16, 26..42, 110..140, 110..140])
+    {
+        assert!(expected.contains(&(next - one)), "{sent_at:?}");
     }
 }
 
@@ -98,8 +103,9 @@ fn a_durable_leader_writes_one_snapshot_on_demand_and_reports_if_that_takes_long
     commit(&mut group);
     early.extend(group.run(29_000));
     let last = group.run(3_000);
-    assert!(
-        matches!(early[..], [Output::Task(Task::Snapshot { .. })]),
+    assert_matches!(
+        early[..],
+        [Output::Task(Task::Snapshot { .. })],
         "{early:?}"
     );
     assert_eq!(last, [Output::Warning(Warning::SlowSnapshot(NodeId(2)))]);

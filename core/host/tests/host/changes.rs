@@ -1,5 +1,7 @@
 //! Every membership change and every transfer, with every choice of a silent member.
 
+use std::assert_matches;
+
 use quorate_base::NodeId;
 use quorate_host::{Change, Output, Refusal, Request, RequestError, Uncertainty};
 use quorate_raft::roster::Exclusion;
@@ -75,10 +77,7 @@ fn a_change_reports_only_what_its_node_can_know() {
     // A node that is cut off cannot know that a change is already in effect.
     let mut group = group_without(Some(2));
     assert_eq!(change(&mut group, 0, leaves), Ok(()));
-    assert!(matches!(
-        change(&mut group, 2, stays),
-        Err(RequestError::Refused(_))
-    ));
+    assert_matches!(change(&mut group, 2, stays), Err(RequestError::Refused(_)));
     assert!(change(&mut group, 0, stays).is_err());
 
     // An ID that is removed while its change waits is not added again.

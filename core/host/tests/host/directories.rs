@@ -1,5 +1,7 @@
 //! Which directories a node can be created in and opened from.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{File, Node, OpenError, Output, Request, RequestId, Stored};
 use quorate_raft::roster::DiskId;
@@ -118,10 +120,10 @@ fn whatever_is_left_of_a_directory_opens_whole_or_is_refused() {
             }
             if !files.is_empty() && !files.contains_key(&File::Journal) {
                 let error = read(&files).err();
-                assert!(matches!(
+                assert_matches!(
                     error,
                     Some(OpenError::MissingJournal | OpenError::DamagedRoster(_))
-                ));
+                );
             }
             let is_whole = |file| files.get(&file) == old.files.get(&file);
             let Ok(node) = open(1, &files) else {

@@ -1,5 +1,7 @@
 //! A node that a majority has outvoted answers nothing, until a replay of its log gives the majority's result.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
     AuditKind, File, Input, Node, OnDivergence, OpenError, Options, Output, Request, Stop, Stored,
@@ -33,7 +35,7 @@ fn stops(outputs: Vec<Output>) -> Vec<Stop> {
 /// Runs until node 2 has stopped, and returns its report.
 fn outvote(group: &mut Group) -> Output {
     let [reason] = stops(group.run(500)).try_into().unwrap();
-    assert!(matches!(reason, Stop::Diverged(_)), "{reason}");
+    assert_matches!(reason, Stop::Diverged(_), "{reason}");
     assert!(group.nodes[2].node.is_stopped());
     Output::Stopped(reason)
 }
@@ -85,7 +87,7 @@ fn a_reply_that_is_already_outvoted_is_not_delivered() {
             .iter()
             .any(|it| matches!(it, Output::Executed { .. }))
     );
-    assert!(matches!(stops(outputs)[..], [Stop::Diverged(_)]));
+    assert_matches!(stops(outputs)[..], [Stop::Diverged(_)]);
 }
 
 #[test]
@@ -152,7 +154,7 @@ fn a_snapshot_with_the_wrong_result_is_refused_also_as_the_source_of_a_restore()
         ]
     };
     for error in starts(options(2)) {
-        assert!(matches!(error, Some(OpenError::Diverged(it)) if it.kind == AuditKind::Result));
+        assert_matches!(error, Some(OpenError::Diverged(it)) if it.kind == AuditKind::Result);
     }
     let mut tolerant = options(2);
     tolerant.divergence = OnDivergence::Warn;
@@ -173,16 +175,13 @@ fn the_node_refuses_requests_at_once_and_reports_its_stop_when_the_record_is_dur
             panic!("the node writes no record");
         };
         let driver = &mut group.nodes[2];
-        assert!(matches!(
-            driver.request(Request::Read)[..],
-            [Output::Failed { .. }]
-        ));
+        assert_matches!(driver.request(Request::Read)[..], [Output::Failed { .. }]);
         let (job, reason) = (job.id, "the disk is full".to_string());
         if is_stored {
-            assert!(matches!(
+            assert_matches!(
                 stops(driver.handle(Input::Stored(job)))[..],
                 [Stop::Diverged(_)]
-            ));
+            );
         } else {
             let expected = [Stop::Storage(reason.clone())];
             assert_eq!(

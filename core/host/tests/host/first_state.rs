@@ -1,5 +1,7 @@
 //! A node stores its first state, and the whole group has the same one.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
     Change, File, Input, LinkId, Node, OnDivergence, OpenError, Options, Output, Request, Stop,
@@ -78,10 +80,7 @@ fn a_directory_without_a_first_state_adopts_one_once() {
         driver.files.retain(|file, _| keeps_file || *file != FIRST);
 
         let (tasks, adopted) = tasks_at_start(driver.restart(options(1)));
-        assert!(
-            matches!(tasks[..], [Task::Snapshot { index: 0, .. }]),
-            "{tasks:?}"
-        );
+        assert_matches!(tasks[..], [Task::Snapshot { index: 0, .. }], "{tasks:?}");
         assert_eq!(adopted.executions, 1);
         let (tasks, _) = tasks_at_start(adopted.restart(options(1)));
         assert_eq!(tasks, [Task::Restore { index: 0 }]);
@@ -93,7 +92,7 @@ fn a_node_that_cannot_save_its_first_state_does_not_start() {
     let node = Node::create(options(1), Stored::default(), &[NodeId(1)], Micros::ZERO);
     let mut driver = Driver::unstarted(node.unwrap(), Files::new());
     driver.holds_snapshots = true;
-    assert!(matches!(driver.settle()[..], [Output::Task(_)]));
+    assert_matches!(driver.settle()[..], [Output::Task(_)]);
     driver.node.abandon_snapshot(driver.now, "full".into());
     let stop = Stop::FirstStateFailed("full".into());
     assert_eq!(driver.settle(), [Output::Stopped(stop)]);

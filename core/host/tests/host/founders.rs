@@ -1,5 +1,7 @@
 //! The first start of a group needs all founders, and later starts need a majority.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{Change, Frame, Options, Output, Refusal, Request, RequestId};
 
@@ -74,7 +76,7 @@ fn waiting_requests_are_served_when_the_last_founder_arrives_and_a_majority_is_t
     }));
     group.connect(0, 1);
     group.run(3_000);
-    assert!(matches!(group.write(1, 1)[..], [Output::Executed { .. }]));
+    assert_matches!(group.write(1, 1)[..], [Output::Executed { .. }]);
 }
 
 #[test]
@@ -82,5 +84,5 @@ fn a_founder_that_never_starts_can_be_removed() {
     let (mut group, leader) = without_node_2(&[0, 1, 2]);
     let removal = group.nodes[leader].enqueue(Request::ChangeMembers(Change::Remove(NodeId(2))));
     assert_eq!(group.run(1_000), [Output::Done(removal)]);
-    assert!(matches!(group.write(1, 1)[..], [Output::Executed { .. }]));
+    assert_matches!(group.write(1, 1)[..], [Output::Executed { .. }]);
 }

@@ -1,5 +1,7 @@
 //! Timing within a group.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{AuditKind, Framing, Input, Options, Output, Request, RequestId, Task, Warning};
 
@@ -16,7 +18,7 @@ fn a_large_command_on_a_slow_link_travels_once_and_causes_no_election() {
         deadline: Micros::MAX,
     };
     group.nodes[1].node.handle(Micros::ZERO, input);
-    assert!(matches!(group.run(30_000)[..], [Output::Executed { .. }]));
+    assert_matches!(group.run(30_000)[..], [Output::Executed { .. }]);
     assert_eq!(group.nodes[0].node.status().term, term);
     assert!(group.sent_bytes < 3_200_000, "{}", group.sent_bytes);
 }
@@ -136,10 +138,7 @@ fn a_lost_proposal_is_sent_again_within_three_election_timeouts() {
     group.nodes[1].settle();
     let timeout = options(1).raft.election_timeout.as_millis();
     assert_eq!(group.run(timeout / 2), []);
-    assert!(matches!(
-        group.run(5 * timeout / 2)[..],
-        [Output::Executed { .. }]
-    ));
+    assert_matches!(group.run(5 * timeout / 2)[..], [Output::Executed { .. }]);
 }
 
 #[test]
@@ -175,7 +174,7 @@ fn a_stored_group_without_an_id_gets_one_although_a_member_is_down() {
     let id = group.nodes[0].node.status().group;
     assert!(id.is_some());
     assert_eq!(group.nodes[1].node.status().group, id);
-    assert!(matches!(group.write(1, 1)[..], [Output::Executed { .. }]));
+    assert_matches!(group.write(1, 1)[..], [Output::Executed { .. }]);
     assert_eq!(group.nodes[1].executions, 4);
 }
 

@@ -1,5 +1,6 @@
 //! Requests under random trouble: each ends once and truthfully, and gives back the room that it took.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_base::{Micros, Random};
@@ -141,10 +142,8 @@ fn a_request_that_waits_in_vain_is_told_what_it_waited_for() {
     let held = founder.enqueue(Request::Propose(vec![1]));
     founder.node.drain(RequestId(99), Micros::MAX);
     let outputs = founder.wait(TIMEOUT);
-    assert!(
-        matches!(outputs[..], [Output::Failed { request, .. }, Output::Done(_)] if request == held),
-        "{outputs:?}"
-    );
+    assert_matches!(outputs[..], [Output::Failed { request, .. }, Output::Done(_)] if request == held,
+        "{outputs:?}");
 }
 
 /// Copies must not fill a slow link, and a lost entry must still be sent again.
@@ -171,6 +170,9 @@ fn the_waits_between_the_copies_of_a_lost_entry_double_up_to_a_limit() {
         group.run(100);
         sent_at.extend((group.lost_frames > before).then_some(timeout));
     }
-    let waits: Vec<_> = sent_at[1..].windows(2).map(|it| it[1] - it[0]).collect();
+    let waits: Vec<_> = sent_at[1..]
+        .array_windows()
+        .map(|[one, next]| next - one)
+        .collect();
     assert_eq!(waits, [4, 8, 16, 16]);
 }

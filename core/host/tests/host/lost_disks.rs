@@ -1,5 +1,7 @@
 //! Each duty by which a node keeps a member that has lost data from voting again.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{File, Frame, Identity, Input, LinkId, Node, OpenError, Output, Warning};
 use quorate_raft::roster::{Disk, DiskId, Exclusion};
@@ -102,7 +104,7 @@ fn damage_in_a_synced_vote_is_reported_or_keeps_the_vote() {
         files.get_mut(&File::Journal).unwrap()[at] ^= 1;
         match read(&files).and_then(|stored| Node::open(options(1), stored, Micros::ZERO)) {
             Ok(node) => assert_eq!(node.raft().vote(), Some(NodeId(2)), "byte {at}"),
-            Err(error) => assert!(matches!(error, OpenError::Journal(_)), "byte {at}: {error}"),
+            Err(error) => assert_matches!(error, OpenError::Journal(_), "byte {at}: {error}"),
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Rollbacks, and restores from sources that are damaged or have the wrong time.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
     Change, File, Frame, Identity, Input, LinkId, Node, OpenError, Options, Output, Request,
@@ -13,10 +15,7 @@ const TODAY: Micros = Micros::from_secs(1_800_000_000);
 fn write(driver: &mut Driver) {
     driver.enqueue(Request::Propose(vec![7; 100]));
     let outputs = driver.wait(TIMEOUT);
-    assert!(
-        matches!(outputs[..], [.., Output::Executed { .. }]),
-        "{outputs:?}"
-    );
+    assert_matches!(outputs[..], [.., Output::Executed { .. }], "{outputs:?}");
 }
 
 fn restore(
@@ -58,10 +57,10 @@ fn older_code_refuses_newer_data_until_the_version_is_lowered() {
     }
     new.request(Request::Checkpoint);
     for old in refusals(&new) {
-        assert!(matches!(
+        assert_matches!(
             old.unwrap().settle()[..],
             [Output::Stopped(Stop::Outdated(_))]
-        ));
+        );
     }
 
     write(&mut new);

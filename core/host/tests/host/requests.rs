@@ -1,5 +1,7 @@
 //! How requests end.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_host::{
     Input, JobId, Output, Refusal, Request, RequestError, RequestId, Stop, Uncertainty,
@@ -109,10 +111,7 @@ fn a_command_runs_once_after_the_session_of_its_node_has_expired() {
         driver.enqueue(Request::OpenSession);
     }
     assert_eq!(driver.settle().len(), 10_000);
-    assert!(matches!(
-        driver.request(propose())[..],
-        [Output::Executed { .. }]
-    ));
+    assert_matches!(driver.request(propose())[..], [Output::Executed { .. }]);
     assert_eq!(driver.executions, 2);
 }
 

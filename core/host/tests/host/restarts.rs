@@ -1,5 +1,7 @@
 //! A node that restarts every few commands behaves like one that keeps running, with a durable state or without.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, Random};
 use quorate_host::{Node, OpenError, Options, Output, Stop};
 
@@ -105,8 +107,9 @@ fn restarts_change_neither_the_state_nor_the_length_of_the_log() {
         }
         // Only the state still knows of the version.
         let outputs = process.open(1).unwrap().settle();
-        assert!(
-            matches!(outputs[..], [Output::Stopped(Stop::Outdated(_))]),
+        assert_matches!(
+            outputs[..],
+            [Output::Stopped(Stop::Outdated(_))],
             "{outputs:?}"
         );
     }

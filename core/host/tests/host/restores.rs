@@ -1,5 +1,7 @@
 //! Every source of a restore gives a prefix of the old commands in a higher term, or is refused.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_host::{File, Node, OpenError, Output, Request, Stored, Warning};
 
@@ -111,12 +113,12 @@ fn a_restore_needs_data_and_an_empty_store_and_warns_of_a_rollback() {
     let stored = source(&old).into_new_group(&options(2)).unwrap();
     let node = Node::open(options(2), stored, Micros::ZERO).unwrap();
     let outputs = Driver::unstarted(node, old.files).settle();
-    assert!(matches!(
+    assert_matches!(
         outputs[0],
         Output::Warning(Warning::Rollback {
             own: 0,
             previous: 3,
             ..
         })
-    ));
+    );
 }

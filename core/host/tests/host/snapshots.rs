@@ -1,5 +1,7 @@
 //! When a node takes its snapshots: by the growth of its log, after failures, and when one cannot be sent.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_host::{File, Input, LinkId, Output, Refusal, Report, Request, Task, Warning};
 
@@ -98,10 +100,10 @@ fn a_snapshot_that_cannot_be_read_is_replaced_once_each_time() {
         };
         assert_eq!(report(current - 1), []);
         let outputs = report(current);
-        assert!(matches!(
+        assert_matches!(
             outputs[0],
             Output::Warning(Warning::UnreadableSnapshot { .. })
-        ));
+        );
         file = started(&outputs).unwrap();
         assert_eq!(report(current), []);
     }

@@ -1,5 +1,7 @@
 //! How entries travel and become durable, as far as no script shows it.
 
+use std::assert_matches;
+
 use quorate_raft::{Body, Boundary, Entries, HardState, Input, ProgressState, Role, StepError};
 use quorate_testkit::{Cluster, Selector, n};
 
@@ -89,7 +91,7 @@ fn a_heartbeat_is_answered_while_entries_are_being_written() {
     cluster.forge(n(2), n(1), 1, append(1, &[1, 1]));
     cluster.forge(n(2), n(1), 1, heartbeat());
     let answer = cluster.wire.pop_front().unwrap().body;
-    assert!(matches!(answer, Body::HeartbeatReply { round: 1, .. }));
+    assert_matches!(answer, Body::HeartbeatReply { round: 1, .. });
 }
 
 #[test]
@@ -164,7 +166,7 @@ fn a_heartbeat_of_an_earlier_term_confirms_no_read() {
     cluster.now = cluster.raft(n(1)).next_deadline().unwrap();
     cluster.input(n(1), Input::Tick).unwrap();
     let late = cluster.take(|message| message.to == n(2)).remove(0);
-    assert!(matches!(late.body, Body::Heartbeat { .. }));
+    assert_matches!(late.body, Body::Heartbeat { .. });
     cluster.settle();
     cluster.elect(n(2));
     cluster.elect(n(1));

@@ -1,6 +1,7 @@
 //! Campaigns that overlap, on links where a round trip takes longer than a heartbeat interval: yields, repeated
 //! requests, and attempts to make those rules block an election.
 
+use std::assert_matches;
 use std::collections::VecDeque;
 
 use quorate_base::{Micros, NodeId};
@@ -260,13 +261,13 @@ fn a_transfer_repeats_its_request_with_its_cause_to_the_voters_that_have_not_rep
     let repeats = cluster.input(n(2), Input::Tick).unwrap().send;
     let receivers: Vec<_> = repeats.iter().map(|message| message.to.0).collect();
     assert_eq!(receivers, [1, 4, 5]);
-    assert!(matches!(
+    assert_matches!(
         repeats[0].body,
         Body::Vote {
             cause: Cause::Transfer,
             ..
         }
-    ));
+    );
     let voters_deadline = cluster.raft(n(3)).election_deadline();
     let copy = Message {
         to: n(3),

@@ -1,5 +1,6 @@
 //! Sessions against a model that keeps everything, and against clients that repeat themselves.
 
+use std::assert_matches;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -361,8 +362,9 @@ fn only_possible_sessions_are_read() {
     ];
     for (bytes, why) in refused {
         let result = decoded([3, 4, 20], bytes);
-        assert!(
-            matches!(result, Err(DecodeError::BadValue { .. })),
+        assert_matches!(
+            result,
+            Err(DecodeError::BadValue { .. }),
             "{why}: {result:?}"
         );
     }

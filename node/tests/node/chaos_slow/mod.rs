@@ -7,6 +7,7 @@ mod clients;
 mod cluster;
 mod drill;
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::{env, fs};
 
@@ -66,7 +67,7 @@ fn check_history(record: &Record) {
     }
     let history = Recorded::read(&record.history, Format::JsonLines).unwrap();
     let verdict = history.check(DEFAULT_STEPS).verdict;
-    assert!(matches!(verdict, Verdict::Linearizable), "{verdict:?}");
+    assert_matches!(verdict, Verdict::Linearizable);
 }
 
 async fn inject(fault: Fault, slot: usize, cluster: &mut Cluster, clients: &Clients) {

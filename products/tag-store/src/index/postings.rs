@@ -13,7 +13,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use quorate_crdt::collections::integers::{narrow, sort};
+use quorate_crdt::collections::integers::narrow;
 use quorate_crdt::internal::path::{order_of, push_segment};
 use quorate_crdt::{Dot, Live, PathRef, ReplicaId, Store};
 use quorate_replica::internal::keyspace::{
@@ -162,7 +162,7 @@ impl PostingsBuilder {
     }
 
     pub(super) fn finish(mut self, store: &Store) -> (Postings, Names) {
-        sort(&mut self.events);
+        self.events.sort_unstable();
         let (mut by_dot, mut entry) = (ByteSet::default(), Vec::new());
         let mut by_name = BTreeMap::<PathRef<'_>, Unsorted>::new();
         for (live, event) in store.iter_by_dot().zip(self.events) {

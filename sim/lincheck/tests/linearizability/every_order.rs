@@ -3,6 +3,7 @@
 //! It shares nothing with the search but the specification: no partition by key, no memory, no rule
 //! about operations of unknown outcome but that they may come or not.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -268,8 +269,9 @@ fn many_unknown_outcomes_are_not_tried_in_all_combinations() {
         at += 2;
     }
     let report = check(&Register::default(), &recorder.finish(), 100_000);
-    assert!(
-        matches!(report.verdict, Verdict::NotLinearizable(_)),
+    assert_matches!(
+        report.verdict,
+        Verdict::NotLinearizable(_),
         "{:?}",
         report.verdict
     );

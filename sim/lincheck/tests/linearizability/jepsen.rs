@@ -1,5 +1,7 @@
 //! Jepsen's histories in EDN, JSON and log form, and the meaning of their events.
 
+use std::assert_matches;
+
 use quorate_lincheck::format::{Format, Recorded};
 use quorate_lincheck::{Numbering, Verdict};
 
@@ -51,7 +53,7 @@ fn a_failed_operation_did_not_happen() {
     let start = "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :cas [1 2]\n1 :fail :cas [1 2]\n2 :invoke :read nil\n";
     let verdict = |read: u8| judge(&format!("{start}2 :ok :read {read}")).verdict;
     assert_eq!(verdict(1), Verdict::Linearizable);
-    assert!(matches!(verdict(2), Verdict::NotLinearizable(_)));
+    assert_matches!(verdict(2), Verdict::NotLinearizable(_));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Correct state machines pass, and broken ones are found and explained.
 #![expect(clippy::disallowed_types, reason = "the hash map is the bug to find")]
 
+use std::assert_matches;
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
@@ -95,7 +96,7 @@ fn a_random_number_is_found() {
     });
     let failure = failure::<Tokens>();
     assert_eq!(failure.problem, Problem::Nondeterminism);
-    assert!(matches!(&failure.commands[..], [put] if put.starts_with("Put(")));
+    assert_matches!(&failure.commands[..], [put] if put.starts_with("Put("));
     assert!(failure.to_string().contains("the states differ"));
 }
 

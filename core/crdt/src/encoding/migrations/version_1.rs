@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 use crate::codec::{DecodeError, Reader};
-use crate::collections::integers::{narrow, sort};
+use crate::collections::integers::narrow;
 use crate::encoding::replicas::{read_next_replica, read_replica};
 use crate::{
     Delta, Dot, Epoch, FullState, LiveEvent, Path, Removes, ReplicaId, Tombstone, VersionVector,
@@ -127,7 +127,7 @@ impl ReplicaTable {
             (replica as u128) << 96 | u128::from(counter) << 32 | position as u128
         };
         let mut keys: Vec<u128> = events.iter().enumerate().map(key).collect();
-        sort(&mut keys);
+        keys.sort_unstable();
         let mut events: Vec<Option<LiveEvent>> = events.into_iter().map(Some).collect();
         let sorted = keys.into_iter().map(|key| {
             let position = narrow::<_, usize>(key & u128::from(u32::MAX));

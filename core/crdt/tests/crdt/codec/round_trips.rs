@@ -37,7 +37,7 @@ fn equal_states_have_equal_bytes_whoever_holds_them() {
     for mut world in worlds() {
         heal(&mut world.cluster);
         let states: Vec<_> = world.stores().map(Store::encode_state).collect();
-        assert!(states.windows(2).all(|pair| pair[0] == pair[1]));
+        assert!(states.array_windows().all(|[one, next]| one == next));
     }
 }
 

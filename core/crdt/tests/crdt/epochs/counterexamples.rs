@@ -4,6 +4,7 @@
 //! here a replica loses or regains an element if a rule is left out. The histories of those that return
 //! are in `returns`, those of ids that end in `lives`.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use quorate_crdt::{
@@ -153,7 +154,7 @@ pub fn ce14_a_report_of_an_older_epoch_is_void() {
         epoch: Epoch(1),
     };
     let refused = cluster.append(stale).unwrap_err();
-    assert!(matches!(refused, EntryRefused::StaleClose { .. }));
+    assert_matches!(refused, EntryRefused::StaleClose { .. });
     cluster.advance_fully(A);
     assert_eq!(cluster.store(A).epoch(), Epoch(2), "refused by A, too");
 
@@ -183,7 +184,7 @@ pub fn ce15_a_freeze_that_is_not_durable_is_none() {
     cluster.deliver(&late, A).unwrap();
     enter_and_report(&mut cluster, &[A]);
     let unequal = cluster.closable(id(C)).unwrap_err();
-    assert!(matches!(unequal, NotClosable::Unequal { highest: 1, .. }));
+    assert_matches!(unequal, NotClosable::Unequal { highest: 1, .. });
     cluster.sync(A, B).unwrap();
     assert_eq!(close(&mut cluster, C, &[A, B]), 1);
     assert_eq!(healed(cluster), ["e"]);

@@ -3,6 +3,8 @@
 //! An id names one life. What a life leaves behind is seen like any other events; what it takes along
 //! was either handed over before, or is a loss that an operator decided on.
 
+use std::assert_matches;
+
 use quorate_crdt::{
     Entry, EntryRefused, Epoch, Expiry, Path, ReadmitError, StoreError, VersionVector, Write,
 };
@@ -33,7 +35,7 @@ pub fn a_newcomer_takes_part_with_what_it_wrote_before() {
         Err(Refusal::Readmit(ReadmitError::NotAdmitted { epoch }))
     );
     let delta = cluster.delta(B, &VersionVector::new()).unwrap();
-    assert!(matches!(cluster.deliver(&delta, C), Err(Refusal::Apply(_))));
+    assert_matches!(cluster.deliver(&delta, C), Err(Refusal::Apply(_)));
 
     cluster.readmit(C, A).unwrap();
     cluster.check();
@@ -67,10 +69,7 @@ pub fn a_crash_that_ends_an_id_loses_nothing_that_anybody_has() {
     let taken = StoreError::IdInUse { replica: id(C) };
     let store = &mut cluster.machine(C).now;
     assert_eq!(store.reincarnate(id(C)), Err(taken));
-    assert!(matches!(
-        store.reincarnate(id(A)),
-        Err(StoreError::IdInUse { .. })
-    ));
+    assert_matches!(store.reincarnate(id(A)), Err(StoreError::IdInUse { .. }));
 
     remove(&mut cluster, C, "e");
     add(&mut cluster, C, "g");
@@ -149,7 +148,7 @@ pub fn one_who_holds_what_was_discarded_is_not_admitted() {
     cluster.append(Entry::Expire { replica, expiry }).unwrap();
     cluster.advance_all();
     let refused = cluster.append(cluster.machines[C].durable.readmission());
-    assert!(matches!(refused, Err(EntryRefused::HoldsDiscarded { .. })));
+    assert_matches!(refused, Err(EntryRefused::HoldsDiscarded { .. }));
     // Let in by an older request, it finds out by itself.
     let (replica, seen) = (id(C), VersionVector::new());
     cluster.append(Entry::Readmit { replica, seen }).unwrap();

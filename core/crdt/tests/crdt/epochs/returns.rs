@@ -4,6 +4,7 @@
 //! none saw kills exactly what it saw. Each of the simpler ideas, to believe the one that returns or
 //! the ones that stayed, or to make the events anew, gets one of these wrong.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use quorate_base::NodeId;
@@ -123,7 +124,7 @@ pub fn ce21_an_add_that_two_bring_back_is_one_add() {
     cluster.advance_all();
     cluster.readmit(y, B).unwrap();
     let reopened = cluster.table().member(id(A));
-    assert!(matches!(reopened, Some(Member::Fenced { .. })));
+    assert_matches!(reopened, Some(Member::Fenced { .. }));
     enter_and_report(&mut cluster, &[B, C, y]);
     sync_all(&mut cluster, &[B, C, y]);
     assert!(shows(&cluster, C, "e"));
@@ -438,9 +439,9 @@ pub fn only_one_who_waits_is_readmitted() {
     let entry = Entry::Fence { replica: stranger };
     assert!(cluster.append(entry).is_err());
     let refused = cluster.advance(A).unwrap();
-    assert!(matches!(
+    assert_matches!(
         refused,
         Err(EnterError::Refused(EntryRefused::UnknownReplica { .. }))
-    ));
+    );
     assert!(healed(cluster).is_empty());
 }

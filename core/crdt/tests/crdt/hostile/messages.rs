@@ -1,5 +1,6 @@
 //! Messages between stores, with one or two fields changed.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use quorate_base::{Micros, NodeId, Random};
@@ -112,7 +113,7 @@ fn judge(
             sound::check(&after, hint);
             assert!(after.is_superseded(), "{hint}");
             let refused = after.record(Micros(1), &Path::root(), Write::Remove);
-            assert!(matches!(refused, Err(StoreError::Superseded { .. })));
+            assert_matches!(refused, Err(StoreError::Superseded { .. }));
         }
         Err(error) => assert_eq!(&after, before, "{hint}: {error}"),
     }

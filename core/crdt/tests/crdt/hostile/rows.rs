@@ -3,6 +3,8 @@
 //! Its owner reads the row back and counts on from there. A row that another replica put there, or
 //! took away, would be the owner's count from then on.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_crdt::{GCounter, LoadError, Path, PnCounter, Replicated, Store, Write};
 
@@ -20,7 +22,7 @@ where
         assert!(is_foreign(counter.apply_full(&full).err()), "{full:?}");
         assert_eq!(counter, before);
         let read = decode(&forger.encode());
-        assert!(matches!(read, Err(LoadError::Foreign(_))), "{read:?}");
+        assert_matches!(read, Err(LoadError::Foreign(_)));
     }
     assert_eq!(decode(&counter.encode()), Ok(before));
 }

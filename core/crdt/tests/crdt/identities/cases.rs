@@ -1,5 +1,7 @@
 //! Histories by hand: two tabs, a save that is too old, three programs under one id.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{
     AnswerError, ApplyError, EncodingError, EwFlag, LoadError, LwwRegister, MvRegister, OrMap,
@@ -116,10 +118,8 @@ fn one_name_for_two_events_is_noticed_and_nothing_is_lost() {
     );
     let before = [right.clone(), server.clone()];
     let error = tell(&mut right, &mut server).unwrap_err();
-    assert!(
-        matches!(error, AnswerError::Clash { dot: Some(dot) } if dot.counter == 2),
-        "{error}"
-    );
+    assert_matches!(error, AnswerError::Clash { dot: Some(dot) } if dot.counter == 2,
+        "{error}");
     assert!(
         tell(&mut server, &mut right).is_err_and(|error| is_reuse(&error)),
         "on both sides"
@@ -244,7 +244,7 @@ fn a_save_that_is_too_old_loses_nothing() {
     today.add(Micros(9), "rope").unwrap();
     assert!(tell(&mut server, &mut today).is_err_and(|error| is_reuse(&error)));
     let used = today.reconcile(Micros(10), today.store().replica(), &server.full_state());
-    assert!(matches!(used, Err(ReconcileError::Id(_))), "{used:?}");
+    assert_matches!(used, Err(ReconcileError::Id(_)));
     today
         .reconcile(Micros(10), fresh(1), &server.full_state())
         .unwrap();
@@ -304,10 +304,7 @@ fn an_answer_over_a_gap_is_refused_as_one() {
     server.add(Micros(2), "map").unwrap();
     let answer = server.answer(&greeting).unwrap();
     let refused = tab.accept(&answer);
-    assert!(
-        matches!(refused, Err(AnswerError::Refused(ApplyError::Gap { .. }))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(AnswerError::Refused(ApplyError::Gap { .. })));
 }
 
 #[test]
@@ -320,7 +317,7 @@ fn a_reconciliation_refuses_an_id_that_only_one_side_has_seen_in_use() {
     let before = ours.encode();
     for used in [fresh(1), fresh(2)] {
         let result = ours.reconcile(Micros(2), used, &theirs.full_state());
-        assert!(matches!(result, Err(ReconcileError::Id(_))), "{result:?}");
+        assert_matches!(result, Err(ReconcileError::Id(_)));
         assert_eq!(ours.encode(), before);
     }
 }

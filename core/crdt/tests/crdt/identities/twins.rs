@@ -1,5 +1,6 @@
 //! Every small case of two programs that count under one replica ID, and every way to change an ID.
 
+use std::assert_matches;
 use std::fmt::Debug;
 
 use quorate_base::{Micros, NodeId};
@@ -275,7 +276,7 @@ fn the_first_update_after_a_restart_shows_a_gap_to_a_peer_that_lacks_an_earlier_
         let write = Write::Append([].into());
         phone.record(Micros(2), &Path::of(["new"]), write).unwrap();
         let delta = update_since(&phone, &since);
-        assert!(matches!(laptop.apply(&delta), Err(ApplyError::Gap { .. })));
+        assert_matches!(laptop.apply(&delta), Err(ApplyError::Gap { .. }));
         assert_eq!(delta.upto.len(), 1 + earlier_ids);
     }
 }

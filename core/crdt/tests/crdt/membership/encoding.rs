@@ -1,5 +1,7 @@
 //! Tables, entries and certificates as bytes: one form each, and nothing else is taken.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use quorate_base::codec::{DecodeError, Kind, Sink, frame, put_varint};
 use quorate_crdt::{Acks, Entry, Epoch, Expiry, PruneCertificate, Table};
@@ -166,7 +168,7 @@ fn tables_that_no_log_leads_to_are_refused() {
     );
     assert_eq!(says(&[2, 3]), "the value at byte 4 is not a table kind");
     let endless = table_of(&[1, 3, u64::MAX / 8]).unwrap_err();
-    assert!(matches!(endless, DecodeError::Truncated { .. }));
+    assert_matches!(endless, DecodeError::Truncated { .. });
 }
 
 #[test]

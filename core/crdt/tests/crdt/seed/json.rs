@@ -1,5 +1,6 @@
 //! The JSON forms: fixtures read and written field for field, and input that means harm.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
@@ -254,7 +255,7 @@ fn limits_hold_before_memory_is_taken() {
         ..limits()
     };
     let refused = TombstoneOrSet::from_json(OR_SET, &short).unwrap_err();
-    assert!(matches!(refused, SeedJsonError::TooLarge { bytes, limit } if bytes == limit + 1));
+    assert_matches!(refused, SeedJsonError::TooLarge { bytes, limit } if bytes == limit + 1);
     let tiny = JsonLimits {
         bytes: 1,
         ..limits()
@@ -264,7 +265,7 @@ fn limits_hold_before_memory_is_taken() {
         SeedGCounter::from_json(b"{}", &tiny).err(),
         SeedPnCounter::from_json(b"{}", &tiny).err(),
     ] {
-        assert!(matches!(refused, Some(SeedJsonError::TooLarge { .. })));
+        assert_matches!(refused, Some(SeedJsonError::TooLarge { .. }));
     }
     // A tower of brackets is refused, wherever it stands, and does not use up the stack.
     let tower = "[".repeat(1 << 20);
@@ -357,6 +358,8 @@ proptest! {
 
 #[cfg(feature = "hmac")]
 mod authenticated {
+    use std::assert_matches;
+
     use quorate_base::codec::seal::SealError;
 
     use super::*;
@@ -384,15 +387,12 @@ mod authenticated {
     #[test]
     fn nothing_is_read_that_is_not_authentic() {
         let refused = open(&message(), b"another secret").unwrap_err();
-        assert!(matches!(refused, SeedJsonError::Seal(SealError::Wrong)));
+        assert_matches!(refused, SeedJsonError::Seal(SealError::Wrong));
         for bit in 0..message().len() * 8 {
             let mut flipped = message();
             flipped[bit / 8] ^= 1 << (bit % 8);
             let refused = open(&flipped, SECRET).unwrap_err();
-            assert!(
-                matches!(refused, SeedJsonError::Seal(SealError::Wrong)),
-                "bit {bit}"
-            );
+            assert_matches!(refused, SeedJsonError::Seal(SealError::Wrong), "bit {bit}");
         }
         for end in 0..message().len() {
             let refused = open(&message()[..end], SECRET).unwrap_err();
@@ -407,15 +407,9 @@ mod authenticated {
     #[test]
     fn an_empty_secret_authenticates_nobody() {
         let refused = open(&message(), b"").unwrap_err();
-        assert!(matches!(
-            refused,
-            SeedJsonError::Seal(SealError::EmptySecret)
-        ));
+        assert_matches!(refused, SeedJsonError::Seal(SealError::EmptySecret));
         let refused = SeedSyncBatch::default().seal(b"").unwrap_err();
-        assert!(matches!(
-            refused,
-            SeedJsonError::Seal(SealError::EmptySecret)
-        ));
+        assert_matches!(refused, SeedJsonError::Seal(SealError::EmptySecret));
     }
 }
 

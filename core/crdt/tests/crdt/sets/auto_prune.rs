@@ -1,5 +1,7 @@
 //! The standalone types limit their tombstones by default, and still detect a reused replica ID.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{
     AnswerError, EwFlag, GCounter, LwwRegister, MvRegister, OrMap, OrSet, PnCounter, ReplicaId,
@@ -98,10 +100,7 @@ fn a_reused_id_is_detected_after_any_number_of_edits_also_through_a_relay() {
     count(&mut relay, 20_000..21_000);
     for sender in [&mut second, &mut relay] {
         let result = send(sender, &mut server);
-        assert!(
-            matches!(result, Err(AnswerError::Clash { .. })),
-            "{result:?}"
-        );
+        assert_matches!(result, Err(AnswerError::Clash { .. }));
     }
     assert_eq!(server.value(), 300);
 }

@@ -3,6 +3,8 @@
 //! Random search misses some of them, so they are written down. `A1` is the first event of A;
 //! `e` and `f` are elements.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{
     ApplyError, OrSet, PruneOptions, ReplicaId, Replicated, StoreError, VersionVector,
@@ -81,7 +83,7 @@ pub fn ce02_a_removed_dot_does_not_enter_the_context() {
     a.remove(NOW, &e()).unwrap();
     let before = b.clone();
     let refused = pull(&mut b, &a, &seen(&[('A', 2)]));
-    assert!(matches!(refused, Err(ApplyError::Gap { .. })));
+    assert_matches!(refused, Err(ApplyError::Gap { .. }));
     assert_eq!(b, before);
     b.merge(&a).unwrap();
     assert!(b.is_empty());
@@ -98,7 +100,7 @@ pub fn ce03_causality_spans_replicas() {
     c.merge(&b).unwrap();
     c.remove(NOW, &e()).unwrap();
     let alone = pull(&mut q, &c, &seen(&[('A', 1), ('B', 1)]));
-    assert!(matches!(alone, Err(ApplyError::Gap { .. })));
+    assert_matches!(alone, Err(ApplyError::Gap { .. }));
     assert_eq!(elements(&q), ["e"]);
     q.merge(&c).unwrap();
     assert!(q.is_empty());
@@ -188,14 +190,14 @@ pub fn ce09b_a_rolled_back_replica_refuses_to_go_on() {
     b.merge(&a).unwrap();
     let mut rolled_back = set('A');
     let refused = rolled_back.merge(&b);
-    assert!(matches!(
+    assert_matches!(
         refused,
         Err(ApplyError::OwnEventsAhead {
             claimed: 1,
             made: 0,
             ..
         })
-    ));
+    );
     let superseded = StoreError::Superseded { replica: id('A') };
     assert_eq!(rolled_back.add(NOW, &f()), Err(superseded));
 }
@@ -210,7 +212,7 @@ pub fn ce10_a_lone_event_does_not_attach() {
     a.add(NOW, &e()).unwrap();
     a.remove(NOW, &e()).unwrap();
     let alone = pull(&mut b, &a, &seen(&[('A', 2)]));
-    assert!(matches!(alone, Err(ApplyError::Gap { .. })));
+    assert_matches!(alone, Err(ApplyError::Gap { .. }));
     // The crash takes A2 and A3 back; B never had them.
     let a = durable;
     b.merge(&a).unwrap();
@@ -228,7 +230,7 @@ pub fn ce10b_the_horizon_covers_only_what_was_seen() {
     a.add(NOW, &f()).unwrap();
     a.remove(NOW, &f()).unwrap();
     let gap = pull(&mut b, &a, &seen(&[('A', 3)]));
-    assert!(matches!(gap, Err(ApplyError::Gap { .. })), "A4 without A2");
+    assert_matches!(gap, Err(ApplyError::Gap { .. }), "A4 without A2");
     prune_all(&mut b);
     assert!(b.context().covers(b.store().horizon()));
     b.merge(&a).unwrap();
@@ -288,10 +290,7 @@ pub fn ce12_the_guard_is_causal() {
     d.merge(&c).unwrap();
     d.add(NOW, &e()).unwrap();
     let fresh = d.delta_since(&seen(&[('C', 2)])).unwrap();
-    assert!(
-        matches!(q.apply(&fresh), Err(ApplyError::Gap { .. })),
-        "Q lacks C2"
-    );
+    assert_matches!(q.apply(&fresh), Err(ApplyError::Gap { .. }), "Q lacks C2");
 
     // C crashes to C1 under R2's protection: C2 was durable before D could get it, so it is not
     // lost, and all agree in the end.
@@ -304,10 +303,7 @@ pub fn ce12_the_guard_is_causal() {
     {
         assert_eq!(event.dot.counter, 2);
     }
-    assert!(matches!(
-        c.merge(&d),
-        Err(ApplyError::OwnEventsAhead { .. })
-    ));
+    assert_matches!(c.merge(&d), Err(ApplyError::OwnEventsAhead { .. }));
     q.merge(&d).unwrap();
     assert!(q.is_empty());
 }

@@ -1,5 +1,6 @@
 //! A set that lacks pruned tombstones gets only the dots of the elements that it has.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use quorate_base::{Micros, NodeId, Random};
@@ -183,7 +184,7 @@ fn a_reused_id_among_the_omitted_events_is_detected_before_the_merge() {
         let (answer, before) = (respond(&mut server, &client).unwrap(), client.clone());
         assert!(is_partial(&answer));
         let error = client.accept(&answer).unwrap_err();
-        assert!(matches!(error, AnswerError::Clash { .. }), "{error}");
+        assert_matches!(error, AnswerError::Clash { .. }, "{error}");
         assert_eq!(client, before);
     }
 }

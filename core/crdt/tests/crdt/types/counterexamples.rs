@@ -3,6 +3,8 @@
 //! Random search misses some of them, so they are written down. The numbers are those of the list
 //! that the set's histories belong to. `A1` is the first event of A.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId, Random};
 use quorate_crdt::{
     ApplyError, CounterError, Dot, EwFlag, FullState, GCounter, HybridClock, Kind, LiveEvent,
@@ -142,14 +144,14 @@ pub fn ce25_a_row_is_not_used_twice() {
     let mut rolled_back = PnCounter::load_as_saved(&saved).unwrap();
     rolled_back.increment(NOW, 1).unwrap();
     let refused = rolled_back.merge(&b);
-    assert!(matches!(
+    assert_matches!(
         refused,
         Err(ApplyError::OwnEventsAhead {
             claimed: 7,
             made: 6,
             ..
         })
-    ));
+    );
     let superseded = StoreError::Superseded { replica: id('A') };
     let stopped = rolled_back.increment(NOW, 1);
     assert_eq!(stopped, Err(CounterError::Store(superseded)));

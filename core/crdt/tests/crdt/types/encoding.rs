@@ -1,5 +1,6 @@
 //! Values as bytes: what was saved is read as what it was, and as nothing else.
 
+use std::assert_matches;
 use std::fmt::Debug;
 
 use quorate_base::{Micros, NodeId, Random};
@@ -102,10 +103,7 @@ fn a_foreign_event_is_named() {
     assert_eq!(numbers, before);
     assert_eq!(OrSet::<String>::check_delta(&delta), Ok(()));
     let torn = EwFlag::load_as_saved(b"QR");
-    assert!(matches!(
-        torn,
-        Err(LoadError::Encoding(EncodingError::Decode(_)))
-    ));
+    assert_matches!(torn, Err(LoadError::Encoding(EncodingError::Decode(_))));
 }
 
 /// A payload that no field of its kind has, at a path that one has.
@@ -125,7 +123,7 @@ fn a_map_is_read_with_payloads_of_its_kinds_only() {
     ] {
         assert!(read(&["k", kind], good).is_ok(), "{kind}");
         let refused = read(&["k", kind], bad);
-        assert!(matches!(refused, Err(LoadError::Foreign(_))), "{kind}");
+        assert_matches!(refused, Err(LoadError::Foreign(_)), "{kind}");
     }
     assert!(read(&["k", "S", "e"], &[]).is_ok());
     for (path, payload) in [
@@ -182,7 +180,7 @@ fn a_merge_refuses_what_was_written_through_the_store() {
     let path = Path::of(["no number"]);
     let write = Write::Put([].into());
     other.store_mut().record(Micros(2), &path, write).unwrap();
-    assert!(matches!(numbers.merge(&other), Err(ApplyError::Foreign(_))));
+    assert_matches!(numbers.merge(&other), Err(ApplyError::Foreign(_)));
     assert!(numbers.iter().eq([7]));
 }
 
@@ -266,9 +264,7 @@ fn takes_a_removal<T: Replicated>(mut value: T, segments: &[&[u8]]) -> bool {
             let removal = Dot::new(A, 2);
             assert_eq!((event.dot, event.path), (removal, path));
             assert!(value.context().is_empty() && value.store().journal_len() == 0);
-            assert!(
-                matches!(T::check_full(&source.full_state()), Err(event) if event.dot == removal)
-            );
+            assert_matches!(T::check_full(&source.full_state()), Err(event) if event.dot == removal);
             assert!(
                 Store::decode(&saved).is_ok(),
                 "well-formed, but of no such type"
@@ -346,7 +342,7 @@ fn saved_bytes_with_a_foreign_removal_are_refused() {
     flag.enable(Micros(1)).unwrap();
     flag.disable(Micros(2)).unwrap();
     let refused = GCounter::load_as_saved(&flag.encode()).unwrap_err();
-    assert!(matches!(refused, LoadError::Foreign(event) if event.dot == Dot::new(A, 2)));
+    assert_matches!(refused, LoadError::Foreign(event) if event.dot == Dot::new(A, 2));
     assert_eq!(EwFlag::load_as_saved(&flag.encode()), Ok(flag));
 }
 

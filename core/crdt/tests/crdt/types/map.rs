@@ -1,5 +1,7 @@
 //! Maps as a program uses them, and what every type refuses.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{
     ClockExhausted, CounterError, EwFlag, GCounter, Kind, LwwRegister, OrMap, PnCounter, ReplicaId,
@@ -132,9 +134,6 @@ fn a_write_that_the_store_refuses_leaves_the_clock() {
     b.merge(&a).unwrap();
     let mut rolled_back = LwwRegister::<String>::new(id(1));
     rolled_back.merge(&b).unwrap_err();
-    assert!(matches!(
-        rolled_back.set(Micros(500), "y"),
-        Err(WriteError::Store(_))
-    ));
+    assert_matches!(rolled_back.set(Micros(500), "y"), Err(WriteError::Store(_)));
     assert_eq!(rolled_back.last_stamp(), Stamp::default());
 }

@@ -1,5 +1,7 @@
 //! Bytes with a checksum that fits, and something else that does not.
 
+use std::assert_matches;
+
 use quorate_base::codec::{DecodeError, Kind, Sink, frame, put_bytes, put_varint};
 use quorate_raft::{EntryKind, Message, Record};
 
@@ -89,7 +91,7 @@ fn an_append_has_no_more_entries_than_there_may_be() {
     });
     wrong_value(result, "a valid entry count");
     let announced = append(1 << 40, &[[2, 1, 1 << 40]], &[b"x"]);
-    assert!(matches!(announced, Err(DecodeError::Truncated { .. })));
+    assert_matches!(announced, Err(DecodeError::Truncated { .. }));
 }
 
 #[test]
@@ -152,14 +154,11 @@ fn a_record_says_how_long_it_is() {
         Ok(Record::Truncation { from: 130 })
     );
     let longer = Record::decode_first(&record(4));
-    assert!(matches!(longer, Err(DecodeError::Truncated { .. })));
+    assert_matches!(longer, Err(DecodeError::Truncated { .. }));
     let shorter = Record::decode_first(&record(2));
     assert_eq!(shorter, Err(DecodeError::Checksum));
     let endless = Record::decode_first(&record(u64::MAX));
     assert!(endless.is_err());
     let message = frame(Kind::Raft, |out| out.put(&[1, 2, 7, 15]));
-    assert!(matches!(
-        Record::decode(&message),
-        Err(DecodeError::WrongKind { .. })
-    ));
+    assert_matches!(Record::decode(&message), Err(DecodeError::WrongKind { .. }));
 }

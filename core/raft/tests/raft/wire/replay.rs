@@ -1,5 +1,7 @@
 //! A whole journal: cut off at every byte, damaged at every bit, written by a newer version.
 
+use std::assert_matches;
+
 use quorate_base::{NodeId, Random};
 use quorate_raft::{
     Boundary, EntryKind, HardState, JournalProblem, Membership, Record, Restored, Snapshot,
@@ -239,8 +241,5 @@ fn what_has_lost_its_beginning_is_told() {
     let lost = &places[2];
     let rest = [&bytes[..lost.start], &bytes[lost.end..]].concat();
     let error = Restored::replay(&rest).unwrap_err();
-    assert!(
-        matches!(error.problem, JournalProblem::OutOfPlace(_)),
-        "{error}"
-    );
+    assert_matches!(error.problem, JournalProblem::OutOfPlace(_), "{error}");
 }

@@ -1,5 +1,7 @@
 //! Runs the searches of a cluster, and shows that they can fail.
 
+use std::assert_matches;
+
 use super::Search;
 use super::model::Cluster;
 use super::stimuli::Kind::{
@@ -61,7 +63,7 @@ fn the_searches_show_the_harm_of_injected_bugs() {
         let (mut cluster, state) = start();
         let failure = search(&mut cluster, state, bounds.depth).expect_err(name);
         println!("{bug:?}: {failure:?}");
-        assert!(matches!(failure.broken, Broken::Property(_)), "{bug:?}");
+        assert_matches!(failure.broken, Broken::Property(_), "{bug:?}");
         let (mut cluster, mut state) = start();
         let replayed = failure
             .run

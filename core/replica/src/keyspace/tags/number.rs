@@ -132,7 +132,7 @@ impl FromStr for Number {
     type Err = NumberError;
 
     fn from_str(text: &str) -> Result<Self, NumberError> {
-        let unsigned = text.strip_prefix('-').unwrap_or(text);
+        let unsigned = text.trim_prefix('-');
         let (whole, fraction) = match unsigned.split_once('.') {
             Some((_, "")) => return Err(NumberError::NotANumber),
             Some((whole, fraction)) => (whole, fraction.trim_end_matches('0')),

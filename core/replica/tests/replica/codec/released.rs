@@ -1,5 +1,7 @@
 //! Messages and changes that version 0.7.0 wrote. Never edit them.
 
+use std::assert_matches;
+
 use quorate_base::NodeId;
 use quorate_base::codec::Reader;
 use quorate_crdt::{ApplyError, Epoch, FullState, ReplicaId, Store};
@@ -72,5 +74,5 @@ fn a_partial_state_with_a_malformed_marker_removes_nothing() {
     let message = SyncMessage::Full(state.clone());
     assert_eq!(SyncMessage::decode(&message.encode()), Ok(message));
     let refused = Store::new(id(1)).apply_full(&state);
-    assert!(matches!(refused, Err(ApplyError::OutsideContext { .. })));
+    assert_matches!(refused, Err(ApplyError::OutsideContext { .. }));
 }

@@ -1,5 +1,6 @@
 //! Messages between replicas.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use quorate_base::codec::DecodeError;
@@ -64,12 +65,9 @@ fn a_sync_request_or_its_response_is_not_taken_for_a_message() {
     let greeting = newcomer.greeting();
     for bytes in [greeting.encode(), set.answer(&greeting).unwrap().encode()] {
         let read = SyncMessage::decode(&bytes);
-        assert!(
-            matches!(
-                read,
-                Err(EncodingError::Decode(DecodeError::BadValue { .. }))
-            ),
-            "{read:?}"
+        assert_matches!(
+            read,
+            Err(EncodingError::Decode(DecodeError::BadValue { .. }))
         );
     }
 }

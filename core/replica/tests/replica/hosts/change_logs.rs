@@ -1,5 +1,7 @@
 //! A replica's file: what is read of it is what was written, wherever a crash or a fault cut it.
 
+use std::assert_matches;
+
 use quorate_base::Random;
 use quorate_crdt::{Dot, Entry, Event, Store, StoreError};
 use quorate_replica::internal::change_log::{read_records, record};
@@ -124,7 +126,7 @@ fn a_sector_of_zeros_before_an_intact_record_is_damage() {
     let mut file = host.file.clone();
     file[512..1_024].fill(0);
     let error = ChangeLog::read(&file).unwrap_err();
-    assert!(matches!(error, ChangeLogError::Damaged { offset, .. } if offset == host.states[0].0));
+    assert_matches!(error, ChangeLogError::Damaged { offset, .. } if offset == host.states[0].0);
 }
 
 /// An element may be anything, also a piece of a change log. If the write that brought it is cut off, that
@@ -181,10 +183,7 @@ fn what_is_not_read_is_never_passed_over() {
     assert!(error.to_string().ends_with(words), "{error}");
     for other in [&b"{\"not\": \"a change log\"}"[..], &host.disk.encode()] {
         let error = ChangeLog::read(other).unwrap_err();
-        assert!(
-            matches!(error, ChangeLogError::Damaged { offset: 0, .. }),
-            "{error}"
-        );
+        assert_matches!(error, ChangeLogError::Damaged { offset: 0, .. }, "{error}");
     }
 }
 
@@ -219,7 +218,7 @@ fn single_changes_are_records_too() {
     assert_eq!(ChangeLog::read(&file).unwrap().store, store);
     let again = ChangeLog::start(&store);
     let error = ChangeLog::read(&[&file[..], &again].concat()).unwrap_err();
-    assert!(matches!(error, ChangeLogError::Damaged { offset, .. } if offset == file.len()));
+    assert_matches!(error, ChangeLogError::Damaged { offset, .. } if offset == file.len());
 }
 
 /// A faulty writer can give any content a valid checksum.
@@ -235,9 +234,7 @@ fn a_record_with_a_byte_more_or_less_or_of_another_kind_is_damaged() {
             [&[99], &content[1..]].concat(),
         ] {
             let error = ChangeLog::read(&[&file[..offset], &record(&changed)].concat());
-            assert!(
-                matches!(error, Err(ChangeLogError::Damaged { offset: at, .. }) if at == offset)
-            );
+            assert_matches!(error, Err(ChangeLogError::Damaged { offset: at, .. }) if at == offset);
         }
         Ok(())
     });

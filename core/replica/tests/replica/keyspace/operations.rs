@@ -1,5 +1,6 @@
 //! Every operation on every kind: accepted, or refused with everything as it was.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use quorate_base::{Micros, NodeId};
@@ -284,7 +285,7 @@ fn what_cannot_be_counted_stamped_or_named_is_refused() {
     let (row, by) = (u64::MAX, 1);
     assert_eq!(overflow, Err(KeyspaceError::Overflow { key, row, by }));
     let reserved = objects.act(2, "\0schema", &Operation::Delete);
-    assert!(matches!(reserved, Err(KeyspaceError::Reserved { .. })));
+    assert_matches!(reserved, Err(KeyspaceError::Reserved { .. }));
     assert_eq!(objects, before);
     objects.clock.observe(Stamp::MAX);
     let value = Vec::new();
@@ -293,7 +294,7 @@ fn what_cannot_be_counted_stamped_or_named_is_refused() {
         ("set", tag("a:b", 1)),
     ] {
         let refused = objects.act(2, key, &operation);
-        assert!(matches!(refused, Err(KeyspaceError::Clock(_))));
+        assert_matches!(refused, Err(KeyspaceError::Clock(_)));
         assert_eq!(objects, before);
     }
 }

@@ -1,5 +1,7 @@
 //! Which key holds what.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId, Random};
 use quorate_crdt::{HybridClock, Kind, ReplicaId, Store};
 use quorate_replica::keyspace::{
@@ -82,11 +84,11 @@ fn a_conflicting_or_reserved_registration_is_refused() {
         (KeyKind::Set, KeyKind::Map)
     );
     let conflict = both.clone().prefix("k", KeyKind::Flag);
-    assert!(matches!(conflict, Err(RegistryError::Conflict { .. })));
-    assert!(matches!(
+    assert_matches!(conflict, Err(RegistryError::Conflict { .. }));
+    assert_matches!(
         both.key("\0schema", KeyKind::Set),
         Err(RegistryError::Reserved { .. })
-    ));
+    );
 }
 
 #[test]
@@ -119,7 +121,7 @@ fn replicas_with_two_registries_converge_and_each_shows_what_its_own_names() {
         b"k",
         &Operation::Delete,
     );
-    assert!(matches!(refused, Err(KeyspaceError::NotRemovable { .. })));
+    assert_matches!(refused, Err(KeyspaceError::NotRemovable { .. }));
     assert_eq!(left, before);
     apply(
         &sets,

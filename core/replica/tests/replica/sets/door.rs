@@ -1,6 +1,7 @@
 //! The door beyond plain synchronisation: what waits, what is refused, what is explained, and how a
 //! replica leaves a cluster and comes back.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use quorate_base::Micros;
@@ -98,7 +99,7 @@ fn entries_noted_while_waiting_are_entered_after_a_late_admission() {
     // Another entry is committed, and the waiting one reads it before the answer comes.
     group.commit(Entry::Fence { replica: id('B') });
     group.read_log(id('C'), everything);
-    assert!(matches!(answer.message, SyncMessage::Admission { .. }));
+    assert_matches!(answer.message, SyncMessage::Admission { .. });
     group.receive(from, answer);
     assert_eq!(*group.hosts[&id('C')].replica.table(), group.table);
 }

@@ -1,5 +1,6 @@
 //! The door: order of persists and messages, strangers, and gaps.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use quorate_base::{Micros, NodeId};
@@ -59,10 +60,7 @@ fn strangers_forgers_and_other_epochs_are_refused() {
     let own = SyncMessage::Delta(forged(id(1)));
     assert_eq!(refused(id(1), own), ReplicaError::Stranger { from: id(1) });
     let foreign = SyncMessage::Delta(forged(id(3)));
-    assert!(matches!(
-        refused(id(2), foreign),
-        ReplicaError::ForeignSender { .. }
-    ));
+    assert_matches!(refused(id(2), foreign), ReplicaError::ForeignSender { .. });
 }
 
 /// The membership log will bring the one who is behind forward: there is nothing to refuse.
@@ -161,10 +159,7 @@ fn too_many_tombstones_are_pruned_after_a_merge() {
         .unwrap();
     assert_eq!(effects.pruned.as_ref().unwrap().tags_removed, 2);
     let persist = effects.persist.as_ref().unwrap();
-    assert!(matches!(
-        persist.changes[..],
-        [Change::Delta(_), Change::Horizon(_)]
-    ));
+    assert_matches!(persist.changes[..], [Change::Delta(_), Change::Horizon(_)]);
     assert_eq!(b.store().journal_len(), 2);
 }
 

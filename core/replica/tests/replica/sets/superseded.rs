@@ -3,6 +3,8 @@
 //! What it makes under that id would share its names with events that others hold. It learns so from
 //! a message that counts events of its own that it never made, and that message need not come twice.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{ApplyError, ReplicaId, Store, StoreError, VersionVector, Write};
 use quorate_replica::{Change, Input, Replica, ReplicaError, SyncMessage};
@@ -37,7 +39,7 @@ fn the_image_says_that_the_id_is_used_up() {
     let mut store = Store::new(id(1));
     let sound = store.clone();
     let shown = store.apply_full(&witness().full_state());
-    assert!(matches!(shown, Err(ApplyError::OwnEventsAhead { .. })));
+    assert_matches!(shown, Err(ApplyError::OwnEventsAhead { .. }));
     let mut read = Store::decode(&store.encode()).unwrap();
     assert_eq!(read, store);
     assert!(is_used_up(&mut read), "as before the restart");
@@ -61,10 +63,10 @@ fn a_replica_has_its_host_write_down_that_the_id_is_used_up() {
     };
     for _ in 0..2 {
         let refused = replica.step(Micros(1), message());
-        assert!(matches!(
+        assert_matches!(
             refused,
             Err(ReplicaError::Apply(ApplyError::OwnEventsAhead { .. }))
-        ));
+        );
     }
     let mut changes = Vec::new();
     for now in 2..4 {

@@ -1,11 +1,10 @@
 //! The visible contents of a document, as a tree that is read page by page.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::collections::integers::decimal;
 use quorate_crdt::{Dot, Replicated};
 
 use super::edit::{PREVIEW, preview, preview_value, push_key, time, utf8};
@@ -171,7 +170,7 @@ impl Inspection {
 /// The [preview](Node::preview) of a container.
 pub(super) fn preview_of(doc: &Doc, place: &Place) -> String {
     match place.shape() {
-        Shape::Counter => decimal(doc.count(place)),
+        Shape::Counter => doc.count(place).to_string(),
         Shape::Flag => if doc.is_up(place) { "true" } else { "false" }.into(),
         Shape::Text => {
             let mut start = Vec::new();

@@ -1,11 +1,10 @@
 //! Descriptions of single edits: their paths, their actions and previews of their values.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::collections::integers::decimal;
 use quorate_crdt::text::{Deletion, Span, Spans};
 use quorate_crdt::{Dot, Live, Path, PathRef, ReplicaId, Replicated, Tombstone};
 
@@ -131,7 +130,7 @@ impl Edit {
             }
             Some(Shape::Counter) => {
                 let sum = live.payload.try_into().map_or(0, i64::from_le_bytes);
-                (Action::Counted, decimal(sum.into()))
+                (Action::Counted, sum.to_string())
             }
             Some(Shape::Text) => {
                 events = characters(live.payload);

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::collections::integers::{narrow, sort};
+use quorate_crdt::collections::integers::narrow;
 use quorate_crdt::{Live, Path, ReplicaId, Replicated, Tombstone, VersionVector};
 
 use super::edit::{Removed, deleted_pointer};
@@ -184,7 +184,7 @@ impl Inspection {
                 ranks.push(rank(tombstone.at.0, tombstones.len() - index));
             }
         }
-        sort(&mut ranks);
+        ranks.sort_unstable();
         for rank in ranks {
             let tombstone = tombstones[tombstones.len() - ranked(rank)];
             page.push(limit, &|| {
@@ -269,7 +269,7 @@ pub(super) fn largest_first(rows: &[Row], limit: usize) -> Vec<Row> {
     for (index, row) in rows.iter().enumerate() {
         ranks.push(rank(row.bytes as u64, index));
     }
-    sort(&mut ranks);
+    ranks.sort_unstable();
     ranks.truncate(limit);
     ranks.iter().map(|&rank| rows[ranked(rank)]).collect()
 }

@@ -1,5 +1,6 @@
 //! Opening files: every encoding, the files of every release, foreign files and damaged ones.
 
+use std::assert_matches;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -251,11 +252,12 @@ fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
         {
             Doc::load_as_saved(&bytes).unwrap().to_json()
         } else if path.ends_with("scores.concurrent/update") {
-            assert!(matches!(opened, Err(OpenError::NeedsBase)), "{opened:?}");
+            assert_matches!(opened, Err(OpenError::NeedsBase));
             continue;
         } else {
-            assert!(
-                matches!(opened, Err(OpenError::NotADocument { .. })),
+            assert_matches!(
+                opened,
+                Err(OpenError::NotADocument { .. }),
                 "{path:?}: {opened:?}"
             );
             continue;

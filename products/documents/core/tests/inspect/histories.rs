@@ -1,5 +1,6 @@
 //! Random histories. The oracle is the JSON of each document, in which every written number is unique.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use quorate::crdt::Replicated;
@@ -44,10 +45,7 @@ impl Users {
         };
         doc.watch(true);
         let done = self.edit_in(doc, now, &place(&name, shape), 0);
-        assert!(
-            matches!(done, Ok(()) | Err(DocError::Occupied { .. })),
-            "{done:?}"
-        );
+        assert_matches!(done, Ok(()) | Err(DocError::Occupied { .. }));
         if self.random.chance(80) {
             doc.undo(now, &doc.undone()).unwrap();
         }

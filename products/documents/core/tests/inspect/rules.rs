@@ -1,5 +1,7 @@
 //! One pair of concurrent edits for each conflict rule.
 
+use std::assert_matches;
+
 use quorate::Micros;
 use quorate::crdt::Replicated;
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
@@ -231,10 +233,7 @@ fn a_reused_replica_id_is_an_error_in_either_order() {
             compare(&one, &other, id(7), 0),
             compare(&other, &one, id(7), 0),
         ] {
-            assert!(
-                matches!(result, Err(CompareError::ReusedId { .. })),
-                "{first}"
-            );
+            assert_matches!(result, Err(CompareError::ReusedId { .. }), "{first}");
         }
     }
 }

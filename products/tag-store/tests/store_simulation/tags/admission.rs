@@ -1,5 +1,7 @@
 //! Which writes a store accepts: every short write against its single mutations, and each limit at its edge.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_base::codec::put_varint;
 use quorate_crdt::{HybridClock, Kind, Store, Write};
@@ -173,10 +175,10 @@ fn the_budget_counts_each_addition_of_a_write_and_never_refuses_a_removal() {
                 .chain([untag(9)])
                 .collect::<Vec<_>>()
         };
-        assert!(matches!(
+        assert_matches!(
             open().apply(START, &write(additions + 1)),
             Err(TagStoreError::Replica(ReplicaError::OverBudget { .. }))
-        ));
+        );
         let mut store = open();
         store.apply(START, &write(additions)).unwrap();
         store.apply(START, &[untag(0)]).unwrap();

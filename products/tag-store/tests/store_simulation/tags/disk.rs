@@ -69,9 +69,7 @@ impl Disk {
         };
         file.truncate(offset);
         file.extend_from_slice(&bytes[..length.min(free)]);
-        (!fails && length <= free)
-            .then_some(())
-            .ok_or("no space left")
+        (!fails && length <= free).ok_or("no space left")
     }
 }
 
@@ -92,6 +90,6 @@ impl LogFiles for Disk {
             let old = std::mem::replace(&mut self.log, std::mem::take(&mut self.draft));
             self.replaced = self.replaced.take().or(Some(old)).filter(|_| fails);
         }
-        (!fails).then_some(()).ok_or("cannot sync the directory")
+        (!fails).ok_or("cannot sync the directory")
     }
 }

@@ -1,5 +1,7 @@
 //! A transfer that meets other events: writes, erasures, late messages, a full disk, and a faulty sender.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_crdt::Delta;
 use quorate_replica::Alarm;
@@ -323,10 +325,7 @@ fn a_piece_that_is_out_of_place_or_has_an_unreadable_tag_cancels_its_transfer() 
     ];
     for fault in faults {
         let mut cluster = with_pieces(fault);
-        assert!(matches!(
-            cluster.nodes[1].alarms[..],
-            [Alarm::InvalidTransfer { .. }]
-        ));
+        assert_matches!(cluster.nodes[1].alarms[..], [Alarm::InvalidTransfer { .. }]);
         cluster.converge();
         cluster.restart(1);
         assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), OBJECTS);
@@ -359,10 +358,10 @@ fn a_snapshot_with_unknown_events_of_the_receivers_session_is_refused() {
     (0..OBJECTS).for_each(|object| _ = cluster.write(1, tag(object, 0)));
     cluster.converge();
     resume(&mut cluster);
-    assert!(matches!(
+    assert_matches!(
         cluster.nodes[1].alarms[..],
         [Alarm::InvalidTransfer { .. }, ..]
-    ));
+    );
     assert!(version(&cluster.nodes[1].store).is_empty());
 }
 

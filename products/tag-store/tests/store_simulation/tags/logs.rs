@@ -1,5 +1,6 @@
 //! The log of a tag store: its size, and what a crash leaves of it.
 
+use std::assert_matches;
 use std::io::Write as _;
 
 use quorate_base::Micros;
@@ -28,16 +29,13 @@ fn new_log() -> Vec<u8> {
 
 #[test]
 fn a_truncated_snapshot_is_not_taken_for_a_new_node() {
-    assert!(matches!(open(&new_log()[..12]), Err(TagStoreError::Log(_))));
+    assert_matches!(open(&new_log()[..12]), Err(TagStoreError::Log(_)));
 }
 
 #[test]
 fn a_torn_record_is_reported() {
     let mut store = open(&[&new_log()[..], b"QR"].concat()).unwrap();
-    assert!(matches!(
-        store.take_alarm(),
-        Some(Alarm::TornLog { bytes: 2, .. })
-    ));
+    assert_matches!(store.take_alarm(), Some(Alarm::TornLog { bytes: 2, .. }));
 }
 
 #[test]
@@ -54,7 +52,7 @@ fn a_flipped_bit_in_the_last_record_is_refused_and_a_node_without_peers_recovers
         let mut log = whole.clone();
         log[at] ^= 1 << (at % 8);
         let opened = TagStore::open_named(cluster.config.clone(), id(0).node, &log, START, [0; 8]);
-        assert!(matches!(opened, Err(TagStoreError::Log(_))), "byte {at}");
+        assert_matches!(opened, Err(TagStoreError::Log(_)), "byte {at}");
         // Another version looks like a newer one.
         let is_recoverable = at >= ends[1] && (at != ends[1] + 3 || log[at] == 0);
         let found = TagStore::damaged_last_record(&log);
@@ -142,7 +140,7 @@ fn a_node_starts_on_a_full_disk_and_recovers_with_room_for_one_record() {
         (Ok(1), 999)
     );
     assert_eq!(node.store.status().behind, 1);
-    assert!(matches!(node.alarms[..], [Alarm::TornLog { .. }]));
+    assert_matches!(node.alarms[..], [Alarm::TornLog { .. }]);
     assert!(
         node.store.replica().next_deadline() > cluster.now,
         "the host would spin"
@@ -173,9 +171,7 @@ fn a_rewrite_that_does_not_fit_frees_its_space_and_stops_no_write() {
             cluster.tick();
         }
         let node = &mut cluster.nodes[0];
-        assert!(
-            matches!(&node.alarms[..], [Alarm::RewriteFailed { reason, .. }] if reason == "no space left")
-        );
+        assert_matches!(&node.alarms[..], [Alarm::RewriteFailed { reason, .. }] if reason == "no space left");
         assert!(node.disk.draft.is_empty() && node.store.status().is_erasing);
         node.disk.capacity = usize::MAX;
         let ticks = cluster.until(|it| !it.nodes[0].store.status().is_erasing);
@@ -195,11 +191,7 @@ fn a_log_that_is_cut_within_its_snapshot_or_joined_to_another_is_refused() {
         .chain([&joined[..]])
     {
         let result = TagStore::open_named(cluster.config.clone(), id(0).node, log, START, [0; 8]);
-        assert!(
-            matches!(result, Err(TagStoreError::Log(_))),
-            "{} bytes",
-            log.len()
-        );
+        assert_matches!(result, Err(TagStoreError::Log(_)), "{} bytes", log.len());
     }
 }
 
@@ -225,7 +217,7 @@ fn a_truncated_backup_is_not_forked_and_commits_after_a_torn_record_are_not_drop
     cluster.tick();
     let log = &cluster.nodes[0].disk.log;
     let forked = TagStore::fork(&log[..end - 1], "other");
-    assert!(matches!(forked, Err(TagStoreError::TornBackup { whole, .. }) if whole == start));
+    assert_matches!(forked, Err(TagStoreError::TornBackup { whole, .. }) if whole == start);
     let overwritten = [&log[..end / 2], &log[end..]].concat();
     let opened = TagStore::open_named(
         cluster.config.clone(),
@@ -234,7 +226,7 @@ fn a_truncated_backup_is_not_forked_and_commits_after_a_torn_record_are_not_drop
         START,
         [0; 8],
     );
-    assert!(matches!(opened, Err(TagStoreError::Log(_))));
+    assert_matches!(opened, Err(TagStoreError::Log(_)));
 }
 
 #[test]
@@ -317,14 +309,14 @@ fn a_log_keeps_its_name_once_its_node_has_data_or_is_ready() {
         cluster.config.name = "other".into();
         let log = &cluster.nodes[1].disk.log;
         let opened = TagStore::open_named(cluster.config, id(1).node, log, START, [0; 8]);
-        assert!(matches!(opened, Err(TagStoreError::ForeignLog { .. })));
+        assert_matches!(opened, Err(TagStoreError::ForeignLog { .. }));
     }
 }
 
 #[test]
 fn a_log_is_not_forked_before_its_node_is_ready_or_with_a_membership_table() {
     let forked = TagStore::fork(&with_a_waiting_node().nodes[1].disk.log, "other");
-    assert!(matches!(forked, Err(TagStoreError::Config { .. })));
+    assert_matches!(forked, Err(TagStoreError::Config { .. }));
     let member = Store::member(id(0), Table::initial([id(0)]).into());
     assert_eq!(
         TagStore::fork(&ChangeLog::start(&member), "other"),
@@ -420,7 +412,7 @@ fn a_log_that_lacks_whole_records_is_refused() {
     for missing in [0..first_piece, 0..snapshot, snapshot..first_write] {
         let rest = [&log[..missing.start], &log[missing.end..]].concat();
         let opened = TagStore::open_named(cluster.config.clone(), id(0).node, &rest, START, [0; 8]);
-        assert!(matches!(opened, Err(TagStoreError::Log(_))), "{missing:?}");
+        assert_matches!(opened, Err(TagStoreError::Log(_)), "{missing:?}");
     }
 }
 

@@ -1,5 +1,7 @@
 //! Mistakes of operators and clients that the random histories cannot make, or cannot judge exactly.
 
+use std::assert_matches;
+
 use quorate_replica::Alarm;
 use quorate_replica::keyspace::Operation;
 use quorate_tag_store::{ClusterConfig, TagStore, TagStoreError, WriteToken};
@@ -84,10 +86,10 @@ fn a_new_member_is_filled_and_counted_without_a_restart() {
     let node = cluster.open(3, Vec::new());
     cluster.nodes.push(node);
     for node in &mut cluster.nodes {
-        assert!(matches!(
+        assert_matches!(
             node.store.set_members([]),
             Err(TagStoreError::NotMember { .. })
-        ));
+        );
         node.store
             .set_members(cluster.config.members.clone())
             .unwrap();

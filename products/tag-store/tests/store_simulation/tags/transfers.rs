@@ -1,5 +1,7 @@
 //! The bytes and the time that a named cluster needs to fill a node, or to keep it current.
 
+use std::assert_matches;
+
 use quorate_base::Micros;
 use quorate_replica::Alarm;
 use quorate_replica::keyspace::Operation;
@@ -230,10 +232,7 @@ fn an_invalid_snapshot_raises_an_alarm_and_is_fetched_again() {
             .is_some()
     });
     cluster.converge();
-    assert!(matches!(
-        cluster.nodes[1].alarms[..],
-        [Alarm::InvalidTransfer { .. }]
-    ));
+    assert_matches!(cluster.nodes[1].alarms[..], [Alarm::InvalidTransfer { .. }]);
     cluster.restart(1);
     assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), 500);
 }

@@ -117,7 +117,7 @@ impl<'a> Reader<'a> {
                 "nil" => Datum::Nil,
                 "null" if self.is_json => Datum::Nil,
                 token => {
-                    let digits = token.strip_suffix('N').unwrap_or(token);
+                    let digits = token.trim_suffix('N');
                     digits.parse().map_or(Datum::Token(token), Datum::Integer)
                 }
             }),
@@ -221,7 +221,7 @@ impl Datum<'_> {
             Self::Text(text) => text,
             _ => return None,
         };
-        Some(name.strip_prefix(':').unwrap_or(name))
+        Some(name.trim_prefix(':'))
     }
 }
 

@@ -23,7 +23,7 @@ pub struct ReadError {
 impl fmt::Display for ReadError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("the value does not have the requested type: ")?;
-        match self.path.strip_prefix('.').unwrap_or(&self.path) {
+        match self.path.trim_prefix('.') {
             "" => f.write_str(&self.reason),
             path => write!(f, "{}, at `{path}`", self.reason),
         }

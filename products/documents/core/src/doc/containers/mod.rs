@@ -12,11 +12,10 @@ pub(super) mod set;
 pub(super) mod survey;
 pub(super) mod text;
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::collections::integers::decimal;
 use quorate_crdt::internal::path::END;
 use quorate_crdt::{Live, Path, PathRef};
 
@@ -153,8 +152,8 @@ impl Doc {
             Shape::Set => presence(None),
             Shape::Flag => presence(Some("false")),
             Shape::Counter => Difference::Scalar([
-                Some(decimal(self.total_before(target, notes))),
-                Some(decimal(self.total(target).unwrap_or(0))),
+                Some(self.total_before(target, notes).to_string()),
+                Some(self.total(target).unwrap_or(0).to_string()),
             ]),
             Shape::Text => Difference::Text(text_ops(notes, self.store.texts.visible(target))),
         }
@@ -172,7 +171,7 @@ impl Doc {
             Shape::Set => self.put_set(json, place),
             Shape::Counter => json
                 .text
-                .push_str(&decimal(self.total(&place.path).unwrap_or(0))),
+                .push_str(&self.total(&place.path).unwrap_or(0).to_string()),
             Shape::Flag => self.put_flag(json, place),
             Shape::Text => self.put_text(json, place),
         }

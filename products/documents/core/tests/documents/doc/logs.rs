@@ -1,5 +1,7 @@
 //! Stored documents: damaged and torn logs, recovery, rewrites, and the compaction of records.
 
+use std::assert_matches;
+
 use quorate::crdt::sync::{
     Origin, StoreId, StoreLayout, StoreWrite, SyncError, SyncedDoc, log, records,
 };
@@ -181,10 +183,7 @@ fn zeros_at_the_end_of_a_closed_log_are_damage() {
         let mut bytes = log.bytes.clone();
         bytes[*start..].fill(0);
         let error = open(&bytes).err();
-        assert!(
-            matches!(error, Some(SyncError::Log { offset, .. }) if offset == *start),
-            "{error:?}"
-        );
+        assert_matches!(error, Some(SyncError::Log { offset, .. }) if offset == *start);
     }
 }
 

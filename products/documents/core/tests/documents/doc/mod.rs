@@ -69,6 +69,8 @@ mod updates;
 mod utf8;
 mod validation;
 
+use std::assert_matches;
+
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
 use quorate::crdt::{PruneOptions, ReplicaId, Replicated, Update};
 use quorate::{Micros, NodeId, Random};
@@ -186,10 +188,7 @@ fn act(doc: &mut Doc, random: &mut Random, now: Micros) {
     };
     // Refused where something else is in the way, and then nothing has changed.
     if done.is_err() {
-        assert!(
-            matches!(done, Err(quorate::crdt::doc::DocError::Occupied { .. })),
-            "{done:?}"
-        );
+        assert_matches!(done, Err(quorate::crdt::doc::DocError::Occupied { .. }));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Containers that lie deep in others.
 
+use std::assert_matches;
+
 use quorate::crdt::doc::DocError;
 use quorate_testing::scaled;
 
@@ -42,7 +44,7 @@ fn a_nested_map_has_exactly_the_keys_that_the_json_shows() {
                 }
                 _ => doc.put(now, &map, key, Held::Container(Shape::Map)),
             };
-            assert!(matches!(result, Ok(()) | Err(DocError::Occupied { .. })));
+            assert_matches!(result, Ok(()) | Err(DocError::Occupied { .. }));
             doc.patches();
             let whole = json_at(doc, &place("top", Shape::Map));
             for _ in 0..5 {

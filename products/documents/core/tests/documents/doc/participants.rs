@@ -295,7 +295,7 @@ fn above_16_mib_of_presence_a_client_can_grow_only_to_16_kib() {
     ] {
         let message = format!("\x06{}", weighing(id, clock, weight));
         let outcome = server.receive(at(0), links[link], message.as_bytes());
-        let expected = is_accepted.then_some(()).ok_or(SyncError::TooMuchPresence);
+        let expected = is_accepted.ok_or(SyncError::TooMuchPresence);
         assert_eq!(outcome, expected, "{link} {id} {clock} {weight}");
     }
 }

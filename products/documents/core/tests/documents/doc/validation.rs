@@ -1,5 +1,7 @@
 //! Which events, values and addresses a document accepts.
 
+use std::assert_matches;
+
 use quorate::crdt::doc::DocError;
 use quorate::crdt::{AnswerError, FullState, Layout, Path};
 
@@ -274,10 +276,7 @@ fn a_sync_response_that_gives_a_known_dot_to_another_kind_of_event_is_refused() 
         sender.merge(other).unwrap();
         let answer = sender.answer(&doc(4).greeting()).unwrap();
         let refused = receiver.accept(&answer);
-        assert!(
-            matches!(refused, Err(AnswerError::Clash { .. })),
-            "{refused:?}"
-        );
+        assert_matches!(refused, Err(AnswerError::Clash { .. }));
         assert_eq!(receiver.to_json(), known.to_json());
     }
 }

@@ -631,5 +631,5 @@ fn outlasts_switch(shape: Shape, value: &Value) -> bool {
 
 /// A counter may have been read into a float.
 fn integer(json: &str) -> Option<i128> {
-    json.strip_suffix(".0").unwrap_or(json).parse().ok()
+    json.trim_suffix(".0").parse().ok()
 }

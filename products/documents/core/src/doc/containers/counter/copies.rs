@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use quorate_crdt::collections::integers::{narrow, sort};
+use quorate_crdt::collections::integers::narrow;
 use quorate_crdt::{Dot, Live, LiveEvent, Path, Store};
 
 use super::index::MARKERS;
@@ -23,7 +23,7 @@ impl Doc {
     ) -> Result<(), DocError> {
         let wanted = identities(events);
         let mut sorted = wanted.clone();
-        sort(&mut sorted);
+        sorted.sort_unstable();
         let position = |identity| sorted.partition_point(|&other| other < identity);
         let mut is_there = alloc::vec![false; sorted.len()];
         for copy in self.copies_of(counter, events) {
@@ -51,7 +51,7 @@ impl Doc {
                     candidates.extend(self.store.get(event.dot).filter(|live| *live == event));
                 }
             }
-            sort(&mut groups);
+            groups.sort_unstable();
             for same in groups.chunk_by(u128::eq) {
                 candidates.append(&mut self.group(counter, narrow(same[0])));
             }
@@ -59,7 +59,7 @@ impl Doc {
             candidates = rows(&self.store, counter);
         }
         let mut wanted = identities(events);
-        sort(&mut wanted);
+        wanted.sort_unstable();
         let mut found = Vec::new();
         for (&event, identity) in candidates.iter().zip(identities(&candidates)) {
             if wanted.binary_search(&identity).is_ok() {

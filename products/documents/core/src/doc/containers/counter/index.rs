@@ -5,7 +5,7 @@
 use alloc::vec::Vec;
 
 use quorate_crdt::collections::by_replica::sorted_dots;
-use quorate_crdt::collections::integers::{narrow, sort};
+use quorate_crdt::collections::integers::narrow;
 use quorate_crdt::internal::path::ByPath;
 use quorate_crdt::text::distinct;
 use quorate_crdt::{Dot, Live, Path, PathRef, Store};
@@ -96,7 +96,7 @@ impl CounterIndex {
         for (index, &row) in rows.iter().enumerate() {
             ranks.push(u128::from(group_of(row)) << 64 | index as u128);
         }
-        sort(&mut ranks);
+        ranks.sort_unstable();
         let row_of = |rank: u128| rows[narrow::<_, usize>(rank & u128::from(u64::MAX))];
         let mut whole = Tally::default();
         let mut others = Vec::new();
@@ -235,7 +235,7 @@ impl Doc {
         let mut after = Vec::new();
         let mut unchanged = 0;
         if let Some(whole) = self.counters.tallies.get(counter) {
-            sort(&mut groups);
+            groups.sort_unstable();
             for same in groups.chunk_by(u128::eq) {
                 after.append(&mut self.read_group(counter, narrow(same[0])));
             }

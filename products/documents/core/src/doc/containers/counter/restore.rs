@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use quorate_base::Micros;
 use quorate_base::codec::hash;
 use quorate_crdt::Live;
-use quorate_crdt::collections::integers::{narrow, sort};
+use quorate_crdt::collections::integers::narrow;
 
 use super::copies::identities;
 use super::label::{LAST_NAME, Label, NAMES, WHOLE};
@@ -83,7 +83,7 @@ fn amounts<'a>(doc: &'a Doc, counter: &Place) -> Vec<Live<'a>> {
 /// The events of which `others` has no copy.
 fn beyond<'a>(events: &[Live<'a>], others: &[Live<'_>]) -> Vec<Live<'a>> {
     let mut others = identities(others);
-    sort(&mut others);
+    others.sort_unstable();
     let mut beyond = Vec::new();
     for (&event, identity) in events.iter().zip(identities(events)) {
         if others.binary_search(&identity).is_err() {

@@ -9,7 +9,7 @@
 
 use alloc::vec::Vec;
 
-use quorate_crdt::collections::integers::{narrow, sort};
+use quorate_crdt::collections::integers::narrow;
 use quorate_crdt::{Live, Path, Store};
 
 use super::label::{CutoffPart, Label};
@@ -249,7 +249,7 @@ pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
         };
         ranks.push(u128::from(name) << 64 | u128::from(order << 32 | index as u64));
     }
-    sort(&mut ranks);
+    ranks.sort_unstable();
     let mut sums = Vec::new();
     for same in ranks.chunk_by(|one, next| one >> 64 == next >> 64) {
         let mut sum = Sum::read(rows, same, None);

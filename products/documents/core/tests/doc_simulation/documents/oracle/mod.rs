@@ -103,7 +103,7 @@ pub(super) struct Oracle {
 
 impl Property {
     pub(super) fn require(self, holds: bool, details: impl FnOnce() -> String) -> Verdict {
-        holds.then_some(()).ok_or_else(|| Violation {
+        holds.ok_or_else(|| Violation {
             property: self,
             details: details(),
         })

@@ -10,6 +10,8 @@ macro_rules! call {
 
 pub(super) mod roaming;
 
+use std::assert_matches;
+
 use quorate::crdt::Path;
 use quorate::crdt::doc::{Doc, DocError, FormattedOp, Held, Key, Place, Shape, TextOp};
 use quorate::{Micros, Random};
@@ -82,8 +84,9 @@ impl Users {
             self.edit_container(doc, now)
         };
         done.unwrap_or_else(|error| {
-            assert!(
-                matches!(error, DocError::Occupied { .. } | DocError::Store(_)),
+            assert_matches!(
+                error,
+                DocError::Occupied { .. } | DocError::Store(_),
                 "{error}"
             );
             edit(now, Path::root(), Removes::Nothing, [])
