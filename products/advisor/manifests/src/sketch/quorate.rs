@@ -1,17 +1,47 @@
-//! The part of the Quorate policy that a fixed utilization can stand for.
+//! Approximates the strategy `quorate` for an export, as a fixed CPU target.
+//!
+//! The strategy forecasts the load and keeps spare capacity, or *headroom*, above it. Other autoscalers have no
+//! forecast, so only the headroom that is proportional to the load carries over. A note names each setting that is lost.
 
 use quorate_autoscale::quorate::QuorateSettings;
 
 use super::{MINUTE, Signal, Sketch, Source, proportional_down, proportional_up};
 use crate::Note;
 
-/// The width of the strategy's band on load with a little noise, per mille.
-const BAND_WIDTH: i64 = 100;
+/// How far the load falls before nodes are removed, per mille. The strategy waits about as long if the load has a
+/// little noise.
+const SCALE_IN_MARGIN: i64 = 100;
 
 pub(super) fn sketch(settings: &QuorateSettings) -> Sketch {
-    let target = utilization(settings);
+    let target = cpu_target(settings);
     let source = Source::Cpu;
-    let lost = [
+    Sketch {
+        signals: vec![Signal {
+            up: Some(proportional_up(&source, target, 0)),
+            down: Some(proportional_down(target, SCALE_IN_MARGIN)),
+            target,
+            source,
+        }],
+        up_pause: MINUTE,
+        down_pause: settings.hold,
+        notes: lost_settings(settings),
+    }
+}
+
+/// The CPU utilization, per mille, at which a fleet has exactly its proportional headroom.
+///
+/// With a service level of 80% and a headroom of 25%, it is 80% / 1.25 = 64%.
+fn cpu_target(settings: &QuorateSettings) -> i64 {
+    // `cover` is a factor on all headroom, per mille.
+    let headroom = u128::from(settings.relative_headroom) * u128::from(settings.cover) / 1_000;
+    let target = u128::from(settings.slo_utilization) * 1_000 / (1_000 + headroom);
+    // Exports write whole percentages, and a target of 0% is invalid.
+    i64::try_from(target).unwrap_or(1_000).max(10)
+}
+
+/// The notes on the settings that a fixed target cannot express.
+fn lost_settings(settings: &QuorateSettings) -> Vec<Note> {
+    let always_lost = [
         (
             "start_up_micros",
             "the forecast has no equivalent: nodes are requested when needed, not a start-up \
@@ -27,29 +57,11 @@ pub(super) fn sketch(settings: &QuorateSettings) -> Sketch {
             "queued work is not measured, and CPU utilization stops at 100%",
         ),
     ];
-    let fixed = (settings.base_headroom > 0).then_some((
+    let fixed_headroom = (settings.base_headroom > 0).then_some((
         "base_headroom",
         "fixed headroom has no equivalent; the target includes only relative_headroom times cover",
     ));
-    let notes = (fixed.into_iter().chain(lost))
-        .map(|(setting, words)| Note::new(format!("strategy.{setting}"), words))
-        .collect();
-    Sketch {
-        signals: vec![Signal {
-            up: Some(proportional_up(&source, target, 0)),
-            down: Some(proportional_down(target, BAND_WIDTH)),
-            target,
-            source,
-        }],
-        up_pause: MINUTE,
-        down_pause: settings.hold,
-        notes,
-    }
-}
-
-/// The utilization, per mille, at which the least headroom is just there.
-fn utilization(settings: &QuorateSettings) -> i64 {
-    let headroom = u128::from(settings.relative_headroom) * u128::from(settings.cover) / 1_000;
-    let utilization = u128::from(settings.slo_utilization) * 1_000 / (1_000 + headroom);
-    i64::try_from(utilization).unwrap_or(1_000).max(10)
+    (fixed_headroom.into_iter().chain(always_lost))
+        .map(|(setting, text)| Note::new(format!("strategy.{setting}"), text))
+        .collect()
 }
