@@ -54,13 +54,17 @@ impl<'a> Advising<'a> {
     pub(super) fn report(&self, player: &Player<'_>, findings: &mut Findings) {
         let subject = self.scope.subject;
         let mut advice = self.without_proposals(player);
+        let low_maximum = self.unchecked_low_maximum(player);
         let answer = match (self.take_back(player, &mut advice), &self.selection) {
             (Some(headline), _) => Ok(headline),
             (None, Ok(selection)) => {
                 let answer = self.propose(player, selection, &mut advice);
                 let warnings = self.warnings(player, &selection.dials, &advice);
                 findings.warnings.extend(warnings);
-                answer.ok_or_else(|| self.explain(player, selection, &mut advice))
+                answer.ok_or_else(|| match &low_maximum {
+                    Some(fact) => format!("it {fact}, in a replay that is unchecked"),
+                    None => self.explain(player, selection, &mut advice),
+                })
             }
             (None, Err(reason)) => {
                 advice.cheapest = refusal(format!("There is no advice, because {reason}."));
@@ -70,6 +74,11 @@ impl<'a> Advising<'a> {
         };
         findings.headline.push(match &answer {
             Ok(headline) => headline.clone(),
+            Err(_) if let Some(fact) = &low_maximum => format!(
+                "{} {fact}. Raise its maximum if this replay matches your service. To check that, record its number \
+                 of replicas too.",
+                subject.title()
+            ),
             Err(reason) if advice.is_kept => {
                 format!("Keep {} as it is: {reason}.", subject.title())
             }
@@ -224,6 +233,21 @@ impl<'a> Advising<'a> {
             first.get_or_insert(relief(candidate));
         }
         first
+    }
+
+    /// Such as `allows 18 replicas, but the peak needs 27`, if that overloads the fleet in an unchecked replay.
+    ///
+    /// Such a replay justifies no proposal that costs more, but the user must learn the cause first.
+    fn unchecked_low_maximum(&self, player: &Player<'_>) -> Option<String> {
+        let Scope { study, subject, .. } = self.scope;
+        let selection = self.selection.as_ref().ok()?;
+        let (maximum, needed) = (subject.policy.bounds().max_nodes(), study.needed);
+        let is_low = !subject.is_built_in && maximum < needed.min(study.model.bounds.max_nodes());
+        let is_overloaded = || {
+            player.percent(self.today.overload) >= 1 || selection.higher_maximum(player).is_some()
+        };
+        (is_low && !self.scope.is_checked() && is_overloaded())
+            .then(|| format!("allows {maximum} replicas, but the peak needs {needed}"))
     }
 
     /// Returns the reason why nothing is proposed. Marks today's settings as kept, unless something is wrong with them.

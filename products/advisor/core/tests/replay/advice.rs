@@ -123,6 +123,21 @@ fn the_safest_settings_have_less_overload_at_no_more_cost() {
 }
 
 #[test]
+fn a_maximum_below_the_peak_is_the_headline_of_an_unchecked_replay() {
+    let manifest = MANIFEST.replace("maxReplicas: 80", "maxReplicas: 9");
+    // The peak of 1,120 requests per second needs 14 replicas that serve 80 each without overload.
+    let mut inputs = Inputs::default();
+    inputs.capacity = Some(Capacity::RateMilli(100_000));
+    let findings = tune(&days(2), &[subject(&manifest)], &inputs);
+    let headline = &findings.headline[0];
+    assert!(
+        headline.starts_with("web allows 9 replicas, but the peak needs 14."),
+        "{headline}"
+    );
+    assert_eq!(findings.advice.unwrap().proposals().count(), 0);
+}
+
+#[test]
 fn an_unchecked_replay_does_not_justify_a_higher_cost() {
     let sale = quorate_recordings::parse(
         "sale",
