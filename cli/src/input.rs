@@ -94,13 +94,6 @@ impl Limit {
     }
 }
 
-/// Decodes the bytes of a file. See [`quorate_recordings::Decoder`].
-pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
-    let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes());
-    let encoding = encoding.expect("the label is a standard one");
-    encoding.decode_with_bom_removal(bytes).0.into_owned()
-}
-
 /// Reads a file in UTF-8 or UTF-16.
 pub(crate) fn text(path: &Path, limit: Limit) -> Result<String, Failure> {
     text_and_form(path, limit).map(|(text, _)| text)
@@ -126,7 +119,7 @@ pub(crate) fn text_and_form(path: &Path, limit: Limit) -> Result<(String, Form),
             Encoding::Utf8 => Form::Plain,
             _ => Form::Utf16,
         };
-        Ok((decoded(&bytes, decode)?, form))
+        Ok((decoded(&bytes)?, form))
     };
     read().map_err(|error| Failure::Unreadable(path.into(), error))
 }
@@ -135,7 +128,7 @@ pub(crate) fn text_and_form(path: &Path, limit: Limit) -> Result<(String, Form),
 pub(crate) fn standard_input(limit: Limit) -> Result<String, Failure> {
     limit
         .read(io::stdin())
-        .and_then(|bytes| decoded(&bytes, decode))
+        .and_then(|bytes| decoded(&bytes))
         .map_err(Failure::Stream)
 }
 

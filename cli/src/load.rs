@@ -14,7 +14,7 @@ use quorate_recordings::{
 use quorate_traces::{LoadUnit, Trace};
 
 use crate::failure::Failure;
-use crate::input::{Limit, decode};
+use crate::input::Limit;
 use crate::progress::Progress;
 
 /// A recorded load, and how it was read.
@@ -170,11 +170,11 @@ impl Source {
         let unreadable = |error| Failure::Unreadable(path.into(), error);
         let mut file = File::open(path).map_err(unreadable)?;
         let file = if file.stream_position().is_ok() {
-            TextFile::new(file, decode)
+            TextFile::new(file)
         } else {
             // A pipe can be read only once.
             let bytes = Limit::PIPED_TRACE.read(file).map_err(unreadable)?;
-            TextFile::new(Cursor::new(bytes), decode)
+            TextFile::new(Cursor::new(bytes))
         };
         Ok(Self {
             file: file.map_err(unreadable)?,

@@ -1,7 +1,5 @@
 //! The events of one file, or the reason why it has none.
 
-use quorate_recordings::Encoding;
-
 use super::controller::{self, Orders};
 use super::event::Event;
 use super::json;
@@ -85,7 +83,9 @@ fn wrong_format(start: &[u8]) -> Option<&'static str> {
         [0x1f, 0x8b, ..] | [0x28, 0xb5, 0x2f, 0xfd, ..] => {
             Some("it is compressed; decompress it into `quorate explain -`")
         }
-        _ if Encoding::of(start) != Encoding::Utf8 => Some("it is in UTF-16; convert it to UTF-8"),
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, b'{', ..] | [b'{', 0, ..] => {
+            Some("it is in UTF-16; convert it to UTF-8")
+        }
         _ => None,
     }
 }

@@ -6,7 +6,7 @@
 use quorate_traces::time::{DateOrder, moment};
 
 use super::choices::DecimalSign;
-use super::number;
+use super::{encoding, number};
 use crate::rows::FieldFault;
 
 /// A cell of the beginning of a table.
@@ -29,6 +29,14 @@ pub(crate) struct Cell {
 
 impl Cell {
     pub(crate) fn of(text: &str) -> Self {
+        // Invalid bytes in a number are usually a no-break space, and one alone is a dash. The column must stay
+        // numeric, so that it is refused with the cause, and no other column is taken for the load.
+        if encoding::is_damaged(text) && (starts_with_digit(text) || text.chars().count() == 1) {
+            return Self {
+                text: text.to_owned(),
+                ..Self::of(text.replace(char::REPLACEMENT_CHARACTER, " ").trim())
+            };
+        }
         let is_number = |sign| {
             // Milliseconds since 1970 are larger than any load.
             let read = number::read(text, sign);
@@ -51,4 +59,8 @@ impl Cell {
     pub(crate) fn is_word(&self) -> bool {
         !(self.is_number || self.is_date || self.is_clock || self.is_absent)
     }
+}
+
+pub(crate) fn starts_with_digit(text: &str) -> bool {
+    text.starts_with(|first: char| first.is_ascii_digit())
 }

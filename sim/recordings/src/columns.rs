@@ -60,8 +60,7 @@ impl Opened {
             numbers: Some(Meaning::Counts),
             ..choices.clone()
         };
-        let head = source.head()?;
-        let content = find(source, &head, &choices, &mut |_| {})?.content;
+        let content = find(source, &choices, &mut |_| {})?.content;
         let rows = self.trace.rows();
         let Some((_, start)) = content.start else {
             return Ok(vec![None; rows.len()]);

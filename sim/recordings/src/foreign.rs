@@ -23,6 +23,9 @@ pub(crate) fn of_head(head: &[u8]) -> Option<&'static str> {
         }
         [b'P', b'A', b'R', b'1', ..] => "this is a Parquet file; convert it to CSV",
         _ if text.contains("\0\0") => "this is a binary file; export the data as CSV",
+        [0, ..] | [_, 0, ..] => {
+            "this may be UTF-16 without a byte order mark; save the file as UTF-8"
+        }
         [b'<', ..] if text.contains("<testResults") => {
             "this is a JMeter result in XML; run JMeter with -Jjmeter.save.saveservice.output_format=csv"
         }

@@ -3,11 +3,10 @@
 use serde_json::Value;
 
 use super::choices::{Choices, Meaning, OpenError};
-use super::lenient::put_right;
 use super::objects::Objects;
 use super::outline::{Outline, syntax_error};
 use super::text_file::{TextFile, line_end};
-use super::{Found, Origin, answers, artillery, partial, prometheus, refused, starts_json};
+use super::{Found, Origin, answers, artillery, names, partial, prometheus, refused};
 use crate::rows::{BadRows, LineHash, ReadReport};
 
 /// A list of rows may be wrapped in this many objects.
@@ -15,11 +14,27 @@ const MOST_WRAPPERS: usize = 3;
 /// As a tree, a file takes many times its size.
 const MOST_BYTES: usize = 64 << 20;
 
-/// Whether a file that begins so is JSON.
-pub(crate) fn is_json(head: &str) -> bool {
-    let mut head = head.as_bytes().to_vec();
-    put_right(&mut head);
-    starts_json(&head)
+/// Whether a file starts like JSON, and not like a log line with a time or a level in brackets.
+pub(crate) fn is_json(head: Vec<u8>) -> bool {
+    match without_comments(head).trim_ascii_start() {
+        [b'[', rest @ ..] => matches!(
+            rest.trim_ascii_start(),
+            [] | [b'{' | b'[' | b']' | b'"', ..]
+        ),
+        other => other.starts_with(b"{"),
+    }
+}
+
+/// Replaces comments, trailing commas and Markdown fences with spaces, so that every line keeps its number.
+fn without_comments(mut json: Vec<u8>) -> Vec<u8> {
+    for line in json.split_mut(|&byte| byte == b'\n') {
+        if names::is_fence(line.trim_ascii_start()) {
+            line.fill(b' ');
+        }
+    }
+    // It stops at a stray slash, which the parser then reports with its line.
+    let _ = json_strip_comments::strip_slice(&mut json);
+    json
 }
 
 /// Reads whichever it is.
@@ -28,15 +43,11 @@ pub(crate) fn find(
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    let mut head = source.head()?.into_bytes();
-    put_right(&mut head);
-    if is_by_line(&head) {
+    if is_by_line(&without_comments(source.head()?)) {
         return by_line(source, choices, progress);
     }
-    let (text, hash) = source.held()?;
-    let mut bytes = text.into_bytes();
-    put_right(&mut bytes);
-    let text = str::from_utf8(&bytes).expect("only whole characters were replaced");
+    let (bytes, hash) = source.held()?;
+    let text = &String::from_utf8_lossy_owned(without_comments(bytes));
     let outline = Outline::parse(text).map_err(|error| syntax_error(&error, 1))?;
     let notes = partial::notes(&outline.metadata());
     if prometheus::is_answer(&outline) {
@@ -142,8 +153,8 @@ fn is_by_line(head: &[u8]) -> bool {
         .map(<[u8]>::trim_ascii)
         .filter(|line| !line.is_empty());
     let is_object = |line: &[u8]| {
-        let line = line.strip_suffix(b",").unwrap_or(line);
-        serde_json::from_slice::<serde_json::Map<String, Value>>(line).is_ok()
+        let line = String::from_utf8_lossy(line.trim_suffix(b","));
+        serde_json::from_str::<serde_json::Map<String, Value>>(&line).is_ok()
     };
     lines.next().is_some_and(is_object) && lines.next().is_some_and(|line| line.starts_with(b"{"))
 }
@@ -156,15 +167,13 @@ fn by_line(
     let mut objects = Objects::default();
     let mut broken = ReadReport::default();
     let stops = choices.bad_rows == BadRows::Refuse;
-    let mut json = Vec::new();
     let hash = source.lines(progress, &mut |line, text| {
-        json.clear();
-        json.extend_from_slice(text.as_bytes());
-        put_right(&mut json);
-        if json.trim_ascii().is_empty() || stops && broken.skipped > 0 {
+        let json = without_comments(text.into());
+        let json = json.trim_ascii().trim_suffix(b",");
+        if json.is_empty() || stops && broken.skipped > 0 {
             return;
         }
-        match serde_json::from_slice(json.trim_ascii()) {
+        match serde_json::from_slice(json) {
             Ok(object) => objects.push(line, object),
             Err(error) => broken.skip(syntax_error(&error, line)),
         }

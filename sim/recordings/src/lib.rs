@@ -30,8 +30,8 @@ mod foreign;
 mod form;
 mod json;
 mod layout;
-mod lenient;
 mod log;
+mod migrations;
 mod names;
 mod number;
 mod objects;
@@ -42,6 +42,7 @@ mod prometheus;
 mod record;
 mod rows;
 mod sample;
+mod separator;
 mod series;
 mod spacing;
 mod stamp;
@@ -51,7 +52,7 @@ mod time;
 mod writing;
 
 pub use choices::{Answer, Choice, Choices, DecimalSign, Meaning, OpenError, Question, TimeUnit};
-pub use encoding::{Decoder, Encoding, decoded};
+pub use encoding::{Encoding, decoded};
 pub use form::Form;
 pub use quorate_traces::time::DateOrder;
 pub use rows::{
@@ -237,17 +238,10 @@ fn read(
     if bytes > limit {
         return Err(TraceError::TooManyBytes { bytes, limit }.into());
     }
-    let start = file.head_bytes()?;
-    if let Some(what) = foreign::of_head(&start) {
+    if let Some(what) = foreign::of_head(&file.head()?) {
         return Err(refused(what));
     }
-    let head = file.head()?;
-    let mut found = find(file, &head, choices, progress)?;
-    if str::from_utf8(&start).is_err_and(|error| error.error_len().is_some()) {
-        found
-            .notes
-            .push("the text is not UTF-8, and was read as Windows-1252".into());
-    }
+    let found = find(file, choices, progress)?;
     finish(name, found, choices)
 }
 
@@ -260,39 +254,27 @@ fn refused(what: &str) -> OpenError {
 
 fn find(
     source: &mut TextFile,
-    head: &str,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    if json::is_json(head) {
+    if json::is_json(source.head()?) {
         return json::find(source, choices, progress);
     }
-    table(source, head, choices, progress)
-}
-
-/// Whether a text starts like JSON, and not like a log line with a time or a level in brackets.
-fn starts_json(head: &[u8]) -> bool {
-    match head.trim_ascii_start() {
-        [b'[', rest @ ..] => matches!(
-            rest.trim_ascii_start(),
-            [] | [b'{' | b'[' | b']' | b'"', ..]
-        ),
-        other => other.starts_with(b"{"),
-    }
+    table(source, choices, progress)
 }
 
 /// The rows of a table or, if the text turns out to be a log, its lines.
 fn table(
     source: &mut TextFile,
-    head: &str,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    let sample = Sample::of(head, text_file::is_whole(head));
+    let head = source.head()?;
+    let sample = separator::split(&head, text_file::is_whole(&head));
     if let Some(advice) = foreign::of_table(&sample) {
         return Err(refused(advice));
     }
-    if let Some(stamp) = log::detect(head, &sample, choices) {
+    if let Some(stamp) = log::detect(&String::from_utf8_lossy(&head), &sample, choices) {
         return log::read(source, stamp, choices, progress);
     }
     let layout = Layout::of(&sample, choices).map_err(|error| match error {
@@ -304,7 +286,7 @@ fn table(
     };
     let writing = Writing::of(source, &sample, &layout, choices)?;
     let (read, hash) = source.watched(progress, |text| {
-        table::read(text, &layout, writing, choices)
+        table::read(text, &layout, &writing, choices)
     })?;
     let mut content = read.map_err(|error| match error {
         OpenError::Refused(error) => source.located(error),
@@ -333,7 +315,7 @@ fn table(
     let load = layout.words(&content);
     Ok(Found {
         seconds: layout.seconds,
-        identity: layout.identity(),
+        identity: layout.identity(&sample),
         name: name.unwrap_or_default().to_owned(),
         suffix: sample
             .rows()
@@ -369,7 +351,9 @@ fn without_rows(sample: &Sample) -> TraceError {
                     .map(|(start, _)| cell::Cell::of(start));
                 start.is_some_and(|start| start.is_date || start.is_clock)
             };
-            let advice = if cells.clone().any(is_range) {
+            let advice = if cells.clone().any(encoding::is_damaged) {
+                "The file is not in UTF-8, so save it as UTF-8"
+            } else if cells.clone().any(is_range) {
                 "Replace each range of times with its start"
             } else {
                 "To count the lines of a log, use --numbers events"

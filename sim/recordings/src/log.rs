@@ -30,7 +30,8 @@ pub(crate) fn detect(head: &str, sample: &Sample, choices: &Choices) -> Option<S
     // Split at spaces, any sentence looks like a header.
     let is_header = |names: Vec<String>| {
         let is_full = names.iter().filter(|name| name.is_empty()).count() <= 1;
-        sample.separator != b' ' || is_full && names.iter().any(|name| names::is_time(name))
+        sample.splitting.separator != b' '
+            || is_full && names.iter().any(|name| names::is_time(name))
     };
     if header.is_some_and(is_header) && !are_most(is_common_format) {
         return None;
@@ -132,7 +133,10 @@ fn date_order(
             .find_map(|order| Stamp::Dated.find(line, order));
         !line.starts_with('#') && found.is_some_and(|(text, _)| orders.see(&text, None))
     };
-    let mut is_clear = source.head()?.split('\n').take(SAMPLED).any(&mut see);
+    let mut is_clear = String::from_utf8_lossy(&source.head()?)
+        .lines()
+        .take(SAMPLED)
+        .any(&mut see);
     if !is_clear {
         source.lines(progress, &mut |_, line| is_clear = is_clear || see(line))?;
     }

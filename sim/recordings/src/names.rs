@@ -190,8 +190,18 @@ pub(crate) fn power(name: &str) -> i32 {
         let at = words.iter().position(|word| names.contains(&word.as_str()));
         at.is_some_and(|at| at == 0 || words[at - 1] != "per")
     };
+    // The last is the one before it, in a file that is not in UTF-8.
     let signs = [
-        "(k)", "(000)", "(000s)", "('000)", "('000s)", "(1000s)", "(x1000)", "(x 1000)", "(×1000)",
+        "(k)",
+        "(000)",
+        "(000s)",
+        "('000)",
+        "('000s)",
+        "(1000s)",
+        "(x1000)",
+        "(x 1000)",
+        "(×1000)",
+        "(\u{fffd}1000)",
     ];
     if is_named(&["thousand", "thousands"]) || signs.iter().any(|sign| name.contains(sign)) {
         3
@@ -276,9 +286,9 @@ pub(crate) fn is_directive(cell: &str) -> bool {
     is_annotation(cell) || cell.starts_with('#') && cell.ends_with(':')
 }
 
-/// Whether a cell is the fence around a table in a Markdown file.
-pub(crate) fn is_fence(cell: &str) -> bool {
-    cell.starts_with("```") || cell.starts_with("~~~")
+/// Whether a cell or a line is the fence around the data in a Markdown file.
+pub(crate) fn is_fence(text: &[u8]) -> bool {
+    text.starts_with(b"```") || text.starts_with(b"~~~")
 }
 
 /// The labels in a name such as `requests{instance="web-1"}`.

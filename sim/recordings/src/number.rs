@@ -6,7 +6,11 @@
 use std::fmt::Write as _;
 
 use super::choices::{Answer, Choice, DecimalSign, Question};
+use super::encoding;
 use crate::rows::{FieldFault, count_milli, cut};
+
+/// Fewer numbers can all have three decimals by chance.
+const FEW_NUMBERS: usize = 5;
 
 /// What a column has shown about its decimal sign.
 #[derive(Clone, Copy, Debug, Default)]
@@ -15,6 +19,10 @@ pub(crate) struct Signs {
     comma: bool,
     /// The first number that may be either, shown by its sign and what it is.
     open: Option<(DecimalSign, [u16; 2])>,
+    /// How many numbers may be either.
+    open_count: usize,
+    /// A whole number of three digits, as it occurs beside numbers whose sign parts the thousands.
+    has_hundreds: bool,
 }
 
 impl Signs {
@@ -23,6 +31,7 @@ impl Signs {
         let number = &text[..length(text)];
         let (Some(last), signs) = (number.rfind(['.', ',']), number.matches(['.', ',']).count())
         else {
+            self.has_hundreds |= number.len() == 3;
             return;
         };
         let (before, after) = (&number[..last], &number[last + 1..]);
@@ -43,6 +52,7 @@ impl Signs {
             };
             self.open
                 .get_or_insert((sign, [whole, after.parse().unwrap_or(0)]));
+            self.open_count += 1;
             return;
         };
         if is_decimal == is_point {
@@ -57,12 +67,20 @@ impl Signs {
         self.point || self.comma
     }
 
-    /// The decimal sign of the column. In a file with commas between its cells a number without quotes has a
-    /// point, and one in quotes has them because of its thousands.
-    pub(crate) fn decide(self, separator: u8) -> Result<DecimalSign, Question> {
+    /// Whether the numbers that may be either are plausible in English notation. Those beside `849` are thousands,
+    /// so `1,234` is plausible only there, and `1.234` only elsewhere.
+    pub(crate) fn look_english(self) -> bool {
+        match self.open {
+            Some((DecimalSign::Comma, _)) => self.has_hundreds,
+            _ => !self.has_hundreds || self.open_count < FEW_NUMBERS,
+        }
+    }
+
+    /// The decimal sign of the column. If its numbers leave that open, it is the point if `is_english`.
+    pub(crate) fn decide(self, is_english: bool) -> Result<DecimalSign, Question> {
         match (self.point, self.comma, self.open) {
             (false, true, _) => Ok(DecimalSign::Comma),
-            (false, false, Some((sign, [whole, rest]))) if separator != b',' => {
+            (false, false, Some((sign, [whole, rest]))) if !is_english => {
                 let mark = if sign == DecimalSign::Point { '.' } else { ',' };
                 let is_decimal = |wanted| if sign == wanted { '.' } else { ',' };
                 let answer = |wanted| Answer {
@@ -178,7 +196,8 @@ pub(crate) fn read_scaled(
     } else {
         power
     };
-    if unit.contains(|next: char| next.is_ascii_digit()) {
+    // An invalid byte can hide a multiplier, or the other digits.
+    if unit.contains(|next: char| next.is_ascii_digit()) || encoding::is_damaged(unit) {
         return Err(not_a_number());
     }
     let mut plain = String::with_capacity(number.len() + 3);
@@ -296,7 +315,7 @@ mod tests {
         for cell in cells {
             signs.see(cell);
         }
-        signs.decide(separator).ok()
+        signs.decide(separator == b',' && signs.look_english()).ok()
     }
 
     #[test]
@@ -314,7 +333,7 @@ mod tests {
         let mut signs = Signs::default();
         signs.see("1.034");
         let question = signs
-            .decide(b';')
+            .decide(false)
             .expect_err("it may be either")
             .to_string();
         assert_eq!(

@@ -56,9 +56,7 @@ impl Objects {
             }
         };
         let csv = str::from_utf8(&self.csv).expect("the cells are text");
-        let mut source = TextFile::from_text(csv);
-        let head = source.head()?;
-        let mut result = table(&mut source, &head, choices, &mut |_| {});
+        let mut result = table(&mut TextFile::from_text(csv), choices, &mut |_| {});
         match &mut result {
             Ok(found) => found
                 .content

@@ -79,6 +79,10 @@ pub(crate) fn syntax_error(error: &serde_json::Error, first_line: u64) -> TraceE
         line: first_line + (error.line() as u64).saturating_sub(1),
         what: if error.is_data() {
             what.to_owned()
+        } else if matches!(what, "expected value" | "invalid number") {
+            format!(
+                "this is not valid JSON ({what}); if a value is NaN or Infinity, write null instead"
+            )
         } else {
             format!("this is not valid JSON ({what})")
         },

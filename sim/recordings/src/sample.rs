@@ -1,10 +1,10 @@
-//! The first records of a table, and what separates their cells.
+//! The first records of a table, and which of them are its header and its rows.
 
-use csv::StringRecord;
+use csv::ByteRecord;
 
 use super::cell::Cell;
 use super::names;
-use super::record::{self, Records};
+use super::record::{Records, Splitting};
 
 /// So many records tell what the columns are.
 const MOST_RECORDS: usize = 2_000;
@@ -12,65 +12,41 @@ const MOST_RECORDS: usize = 2_000;
 /// The first records of a table.
 #[derive(Debug)]
 pub(crate) struct Sample {
-    pub(crate) separator: u8,
+    pub(crate) splitting: Splitting,
     pub(crate) records: Vec<Vec<Cell>>,
+    /// Each record before it was decoded.
+    pub(crate) bytes: Vec<ByteRecord>,
     /// Where each record begins, in bytes.
     pub(crate) places: Vec<u64>,
     /// There are no others.
     pub(crate) is_whole: bool,
     /// A row has a date or a time of day in words, and not numbers alone.
-    has_dates: bool,
+    pub(crate) has_dates: bool,
 }
 
 impl Sample {
-    /// Takes the text at the beginning of a file apart, at the sign that makes the most rows.
-    pub(crate) fn of(head: &str, is_whole: bool) -> Self {
-        let head = head.as_bytes();
-        let first = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
-        let said = first.trim_ascii().strip_prefix(b"sep=");
-        let candidates = match said {
-            Some(said) if said.first().is_some_and(u8::is_ascii) => &said[..1],
-            _ => b",;\t| ",
-        };
-        let mut best = Self::split(head, is_whole, candidates[0]);
-        let mut most = best.rows().count();
-        for &separator in candidates[1..].iter().filter(|sign| head.contains(sign)) {
-            let sample = Self::split(head, is_whole, separator);
-            // Split at spaces, a dash in a text looks like a missing value.
-            let is_sure = |row: &[Cell]| separator != b' ' || row.iter().any(|cell| cell.is_number);
-            let rows = if sample.rows().any(is_sure) {
-                sample.rows().count()
-            } else {
-                0
-            };
-            // Of equals the first is taken.
-            if rows > most {
-                (best, most) = (sample, rows);
-            }
-        }
-        best
-    }
-
-    fn split(mut head: &[u8], mut is_whole: bool, separator: u8) -> Self {
-        let mut found = Records::of(&mut head, separator);
-        let (mut records, mut places) = (Vec::new(), Vec::new());
-        let mut record = StringRecord::default();
-        while found.read(&mut record).unwrap_or(false) {
+    /// Splits the first bytes of a file.
+    pub(crate) fn of(mut head: &[u8], mut is_whole: bool, splitting: Splitting) -> Self {
+        let mut found = Records::of(&mut head, &splitting);
+        let (mut records, mut bytes, mut places) = (Vec::new(), Vec::new(), Vec::new());
+        while let Ok(Some(record)) = found.read() {
             if records.len() == MOST_RECORDS {
                 is_whole = false;
                 break;
             }
             let cells = record.iter().map(|cell| Cell::of(cell.trim()));
             records.push(cells.collect());
-            places.push(record::place(&record));
+            bytes.push(record.bytes().iter().collect());
+            places.push(record.place());
         }
         if !is_whole && records.len() < MOST_RECORDS {
             // It may be cut.
             records.pop();
         }
         let mut sample = Self {
-            separator,
+            splitting,
             records,
+            bytes,
             places,
             is_whole,
             has_dates: true,
@@ -165,11 +141,28 @@ impl Sample {
         }
         best.map_or((0, None), |(_, at, cells)| {
             let mut names: Vec<String> = cells.iter().map(|cell| cell.text.clone()).collect();
-            // Split at spaces, one name can stand for several cells, such as a date and a time.
-            if self.separator == b' ' {
-                names.resize(width, String::new());
+            if self.splitting.separator == b' ' {
+                self.align(&mut names, width);
             }
             (at + 1, Some(names))
         })
+    }
+
+    /// Split at spaces, one name can stand for all words of a time. The names after it belong to the cells after them.
+    fn align(&self, names: &mut Vec<String>, width: usize) {
+        let date_and_clock = || {
+            let row = self.rows().find(|row| row.len() == width)?;
+            let is_pair =
+                |[date, clock]: &[Cell; 2]| date.is_date && clock.is_clock && !clock.is_date;
+            row.array_windows()
+                .position(is_pair)
+                .map(|date| date..date + 2)
+        };
+        let missing = width - names.len();
+        let time = self.splitting.spread_time.clone().or_else(date_and_clock);
+        let at = time
+            .filter(|time| missing < time.len())
+            .map_or(names.len(), |time| time.end - missing);
+        names.splice(at..at, vec![String::new(); missing]);
     }
 }

@@ -4,6 +4,7 @@ use quorate_traces::time::Instant;
 use quorate_traces::{MAX_COUNT_MILLI, Sums};
 
 use super::choices::{Answer, Choice, Choices, Meaning, OpenError, Question};
+use super::encoding::{NOT_UTF_8, is_damaged};
 use super::spacing::Spacing;
 use crate::rows::{Combine, Content, FieldFault, ReadReport, TraceError};
 
@@ -15,6 +16,7 @@ pub(crate) type Labels = Vec<(String, String)>;
 
 /// The places of the series that are read: one, or all that fit if they are to be added.
 pub(crate) fn choose(all: &[(String, Labels)], choices: &Choices) -> Result<Vec<usize>, OpenError> {
+    check_encoding(all, choices)?;
     let fits = |(_, labels): &(String, Labels)| {
         let mut wanted = choices.series.labels.iter();
         wanted.all(|label| labels.contains(label))
@@ -38,6 +40,20 @@ pub(crate) fn choose(all: &[(String, Labels)], choices: &Choices) -> Result<Vec<
         }
         (_, Combine::Single) => Err(question(all, &chosen).into()),
     }
+}
+
+/// Refuses to choose a series by a label that invalid bytes may hide, or make equal to another.
+pub(crate) fn check_encoding(all: &[(String, Labels)], choices: &Choices) -> Result<(), OpenError> {
+    let mut wanted = choices.series.labels.iter();
+    let mut labels = all.iter().flat_map(|(_, labels)| labels);
+    if let Some((name, value)) = wanted.find(|(name, value)| !name.is_ascii() || !value.is_ascii())
+        && labels.any(|(name, value)| is_damaged(name) || is_damaged(value))
+    {
+        return Err(super::refused(&format!(
+            "`{name}={value}` cannot be looked up{NOT_UTF_8}"
+        )));
+    }
+    Ok(())
 }
 
 /// Asks for one of these series.

@@ -2,7 +2,6 @@
 
 use std::io::Read;
 
-use csv::StringRecord;
 use quorate_traces::time::{Clock, Instant};
 use quorate_traces::{Row, Sums};
 
@@ -11,7 +10,7 @@ use super::events::Events;
 use super::layout::{Layout, Load};
 use super::names;
 use super::number::{self, is_absent};
-use super::record::{self, Records};
+use super::record::{Record, Records};
 use super::series::{self, Labels};
 use super::time::TimeForm;
 use super::writing::Writing;
@@ -21,7 +20,7 @@ use crate::rows::{BadRows, Column, Content, FieldFault, ReadReport, TraceError, 
 pub(crate) fn read(
     source: &mut dyn Read,
     layout: &Layout,
-    writing: Writing,
+    writing: &Writing,
     choices: &Choices,
 ) -> Result<Content, OpenError> {
     let mut rows = Rows {
@@ -41,13 +40,12 @@ pub(crate) fn read(
         events: Events::default(),
         report: ReadReport::default(),
     };
-    let mut records = Records::of(source, writing.separator);
-    let mut record = StringRecord::default();
+    let mut records = Records::of(source, &writing.splitting);
     let mut place = 0;
-    while records.read(&mut record)? {
+    while let Some(record) = records.read()? {
         place += 1;
         if place > layout.skipped {
-            rows.take(&record)?;
+            rows.take(record)?;
         }
     }
     rows.finish()
@@ -92,13 +90,15 @@ impl Minute {
 /// The rows of one series.
 struct Series {
     key: Vec<String>,
+    /// The key before it was decoded. Labels that differ only in invalid bytes name different series.
+    bytes: Vec<Vec<u8>>,
     content: Content,
 }
 
 /// The rows read so far.
 struct Rows<'a> {
     layout: &'a Layout,
-    writing: Writing,
+    writing: &'a Writing,
     choices: &'a Choices,
     has_begun: bool,
     /// A line without a time is the end of the table or, if a row follows, a bad row.
@@ -120,7 +120,7 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    fn take(&mut self, record: &StringRecord) -> Result<(), OpenError> {
+    fn take(&mut self, record: &Record) -> Result<(), OpenError> {
         if record[0].starts_with('#') && names::is_directive(record[0].trim()) {
             return Ok(());
         }
@@ -142,7 +142,7 @@ impl Rows<'_> {
         }
     }
 
-    fn is_header(&self, record: &StringRecord) -> bool {
+    fn is_header(&self, record: &Record) -> bool {
         let names = self.layout.header.iter().flatten();
         // A joined file may also start with its own byte order mark.
         let cells = record
@@ -151,9 +151,9 @@ impl Rows<'_> {
         cells.eq(names.map(|name| name.trim_matches('"')))
     }
 
-    fn row(&mut self, record: &StringRecord) -> Result<(), TraceError> {
+    fn row(&mut self, record: &Record) -> Result<(), TraceError> {
         let width = self.layout.width;
-        let line = record::place(record);
+        let line = record.place();
         let is_blank = |cell: &str| cell.trim_ascii().is_empty();
         if record.len() != width && !record.iter().skip(width).all(is_blank) || record.len() < width
         {
@@ -228,7 +228,7 @@ impl Rows<'_> {
     /// Whether a line without a time that begins so may be below the table. Below the fence of Markdown every
     /// one is.
     fn ends(&mut self, cell: &str) -> bool {
-        self.is_fenced |= names::is_fence(cell);
+        self.is_fenced |= names::is_fence(cell.as_bytes());
         self.is_fenced || names::is_end(cell)
     }
 
@@ -252,7 +252,7 @@ impl Rows<'_> {
         }
     }
 
-    fn time(&mut self, record: &StringRecord) -> Option<(Clock, Instant)> {
+    fn time(&mut self, record: &Record) -> Option<(Clock, Instant)> {
         let cell = record.get(self.layout.time)?.as_bytes();
         if self.layout.clock.is_some() || !matches!(self.writing.form, TimeForm::Text(_)) {
             return self.any_time(record);
@@ -265,7 +265,7 @@ impl Rows<'_> {
         Some(time)
     }
 
-    fn any_time(&self, record: &StringRecord) -> Option<(Clock, Instant)> {
+    fn any_time(&self, record: &Record) -> Option<(Clock, Instant)> {
         let cell = record.get(self.layout.time)?.trim();
         match self.layout.clock {
             None => self.writing.form.read(cell, None),
@@ -277,7 +277,7 @@ impl Rows<'_> {
     }
 
     /// What the row adds to the load, in thousandths; `None` if nothing was measured.
-    fn value(&mut self, record: &StringRecord) -> Result<Option<u64>, (usize, FieldFault)> {
+    fn value(&mut self, record: &Record) -> Result<Option<u64>, (usize, FieldFault)> {
         let columns = match &self.layout.load {
             Load::Events(only) => {
                 let counts = |(column, value): (usize, &str)| record[column].trim() == value;
@@ -324,12 +324,14 @@ impl Rows<'_> {
     }
 
     /// The series of a row.
-    fn series(&mut self, record: &StringRecord) -> &mut Series {
+    fn series(&mut self, record: &Record) -> &mut Series {
         let labels = &self.layout.labels;
-        let is_same = |series: &Series| {
-            let mut cells = labels.iter().zip(&series.key);
-            cells.all(|(&column, value)| record[column].trim() == *value)
+        let bytes = || {
+            labels
+                .iter()
+                .map(|&column| record.bytes()[column].trim_ascii())
         };
+        let is_same = |series: &Series| bytes().eq(&series.bytes);
         if !self.series.get(self.current).is_some_and(is_same) {
             let known = self.series.iter().position(is_same);
             self.current = known.unwrap_or_else(|| {
@@ -340,6 +342,7 @@ impl Rows<'_> {
                     .map(|&column| record[column].trim().to_owned());
                 self.series.push(Series {
                     key: key.collect(),
+                    bytes: bytes().map(<[u8]>::to_vec).collect(),
                     content,
                 });
                 self.series.len() - 1
@@ -372,6 +375,7 @@ impl Rows<'_> {
         }
         let names: Vec<(String, Labels)> =
             all.iter().map(|series| self.names(&series.key)).collect();
+        series::check_encoding(&names, self.choices)?;
         let chosen = match series::choose(&names, self.choices) {
             Ok(chosen) => chosen,
             Err(question) => {

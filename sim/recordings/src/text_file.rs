@@ -1,10 +1,11 @@
 //! The text of a load file. It is read from its start as often as needed, and held in memory only if it must be.
 
+use std::borrow::Cow;
 use std::fmt;
 use std::io::{self, BufRead, BufReader, Cursor, Read, Seek, SeekFrom};
 
 use super::choices::OpenError;
-use super::encoding::{Decoder, Encoding, Utf8Reader, decoded};
+use super::encoding::{Encoding, decoded};
 use crate::rows::{LineHash, TraceError};
 
 /// The number of bytes from which the layout of a file is detected.
@@ -16,11 +17,10 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// A load file as text, for [`open`](crate::open).
 ///
-/// The file may be in UTF-8, UTF-16 or Windows-1252. Only UTF-16 is held in memory.
+/// The file may be in UTF-8, or in UTF-16 with a byte order mark. Only UTF-16 is held in memory.
 pub struct TextFile<'a> {
-    /// UTF-8 or Windows-1252. Scenarios store a hash of these bytes, so Windows-1252 is decoded after hashing.
-    bytes: Box<dyn Bytes + 'a>,
-    decode: Decoder,
+    /// UTF-8, which may be invalid in places. Scenarios store a hash of these bytes, so they are decoded after hashing.
+    bytes: Uninterrupted<'a>,
     /// The offset of the first byte after the byte order mark.
     start: u64,
     length: u64,
@@ -31,13 +31,13 @@ trait Bytes: Read + Seek {}
 impl<T: Read + Seek> Bytes for T {}
 
 impl<'a> TextFile<'a> {
-    /// Detects the encoding of a file, whose text `decode` will decode.
+    /// Opens a file.
     ///
     /// # Errors
     ///
     /// Fails if the file cannot be read, or has more than 1 GiB of UTF-16.
-    pub fn new(bytes: impl Read + Seek + 'a, decode: Decoder) -> io::Result<Self> {
-        Self::detect(Box::new(bytes), decode)
+    pub fn new(bytes: impl Read + Seek + 'a) -> io::Result<Self> {
+        Self::detect(Box::new(bytes))
     }
 
     /// Wraps text that is already in memory.
@@ -58,17 +58,18 @@ impl<'a> TextFile<'a> {
     ///
     /// Fails if the file cannot be read.
     pub fn read_to_string(&mut self) -> io::Result<String> {
-        io::read_to_string(self.rewound()?)
+        let mut bytes = Vec::new();
+        self.rewound()?.read_to_end(&mut bytes)?;
+        Ok(String::from_utf8_lossy_owned(bytes))
     }
 
-    fn detect(mut bytes: Box<dyn Bytes + 'a>, decode: Decoder) -> io::Result<Self> {
+    fn detect(mut bytes: Box<dyn Bytes + 'a>) -> io::Result<Self> {
         let mut file = Self {
             length: bytes.seek(SeekFrom::End(0))?,
-            bytes,
-            decode,
+            bytes: Uninterrupted(bytes),
             start: 0,
         };
-        let head = file.head_bytes()?;
+        let head = file.head()?;
         if Encoding::of(&head) == Encoding::Utf8 {
             if head.starts_with(BYTE_ORDER_MARK) {
                 file.start = BYTE_ORDER_MARK.len() as u64;
@@ -79,54 +80,41 @@ impl<'a> TextFile<'a> {
             return Err(io::Error::other(TOO_LARGE));
         }
         let mut all = Vec::new();
-        file.raw()?.read_to_end(&mut all)?;
-        let text = decoded(&all, decode)?;
+        file.rewound()?.read_to_end(&mut all)?;
+        let text = decoded(&all)?;
         let length = text.len();
         Ok(Self::of_utf8(Cursor::new(text), length))
     }
 
     fn of_utf8(bytes: impl Bytes + 'a, length: usize) -> Self {
         Self {
-            bytes: Box::new(bytes),
-            decode: |_, _| unreachable!("valid UTF-8 needs no decoder"),
+            bytes: Uninterrupted(Box::new(bytes)),
             start: 0,
             length: length as u64,
         }
     }
 
-    fn raw(&mut self) -> io::Result<&mut (dyn Read + 'a)> {
-        self.bytes.seek(SeekFrom::Start(self.start))?;
+    pub(crate) fn rewound(&mut self) -> io::Result<&mut (dyn Read + 'a)> {
+        self.bytes.0.seek(SeekFrom::Start(self.start))?;
         Ok(&mut self.bytes)
     }
 
     /// The first bytes, which may turn out to be no text.
-    pub(crate) fn head_bytes(&mut self) -> io::Result<Vec<u8>> {
+    pub(crate) fn head(&mut self) -> io::Result<Vec<u8>> {
         let mut head = Vec::new();
-        self.raw()?.take(HEAD as u64).read_to_end(&mut head)?;
+        self.rewound()?.take(HEAD as u64).read_to_end(&mut head)?;
         Ok(head)
     }
 
-    /// The start of the text, or all of it.
-    pub(crate) fn head(&mut self) -> io::Result<String> {
-        let mut head = Vec::new();
-        self.rewound()?.take(HEAD as u64).read_to_end(&mut head)?;
-        // The last character may be cut.
-        let text = head.utf8_chunks().next().map_or("", |chunk| chunk.valid());
-        Ok(text.to_owned())
-    }
-
-    /// The whole text, and the hash of its lines.
-    pub(crate) fn held(&mut self) -> Result<(String, LineHash), OpenError> {
+    /// The whole file, and the hash of its lines.
+    pub(crate) fn held(&mut self) -> Result<(Vec<u8>, LineHash), OpenError> {
         if self.length > MOST_HELD {
             return Err(super::refused(TOO_LARGE));
         }
-        let (text, hash) = self.watched(&mut |_| {}, |text| io::read_to_string(text))?;
-        Ok((text?, hash))
-    }
-
-    pub(crate) fn rewound(&mut self) -> io::Result<Utf8Reader<&mut dyn Read>> {
-        let decode = self.decode;
-        Ok(Utf8Reader::new(self.raw()?, decode))
+        let mut bytes = Vec::new();
+        let (read, hash) = self.watched(&mut |_| {}, |file| file.read_to_end(&mut bytes))?;
+        read?;
+        Ok((bytes, hash))
     }
 
     /// Lets `read` read the text from its start to its end. Returns its result, and the hash of the lines.
@@ -135,14 +123,13 @@ impl<'a> TextFile<'a> {
         progress: &mut dyn FnMut(u64),
         read: impl FnOnce(&mut dyn Read) -> T,
     ) -> io::Result<(T, LineHash)> {
-        let decode = self.decode;
         let mut watched = Watched {
-            file: self.raw()?,
+            file: self.rewound()?,
             hash: LineHash::default(),
             done: 0,
             progress,
         };
-        let result = read(&mut Utf8Reader::<&mut dyn Read>::new(&mut watched, decode));
+        let result = read(&mut watched);
         Ok((result, watched.hash))
     }
 
@@ -152,14 +139,19 @@ impl<'a> TextFile<'a> {
         progress: &mut dyn FnMut(u64),
         take: &mut dyn FnMut(u64, &str),
     ) -> io::Result<LineHash> {
-        let end = line_end(self.head()?.as_bytes());
+        let end = line_end(&self.head()?);
         let (read, hash) = self.watched(progress, |file| {
             let mut file = BufReader::with_capacity(1 << 16, file);
             let mut line = Vec::new();
             let mut number = 0;
             while file.read_until(end, &mut line)? > 0 {
                 number += 1;
-                take(number, str::from_utf8(&line).map_err(io::Error::other)?);
+                // The strict check is several times faster than the lossy one.
+                take(
+                    number,
+                    &str::from_utf8(&line)
+                        .map_or_else(|_| String::from_utf8_lossy(&line), Cow::Borrowed),
+                );
                 line.clear();
             }
             io::Result::Ok(())
@@ -221,14 +213,28 @@ impl From<io::Error> for OpenError {
     }
 }
 
-/// Whether the [head](TextFile::head) is the whole text. Otherwise it is full, but for a cut character.
-pub(crate) const fn is_whole(head: &str) -> bool {
-    head.len() + 4 <= HEAD
+/// Whether the [head](TextFile::head) is the whole file.
+pub(crate) const fn is_whole(head: &[u8]) -> bool {
+    head.len() < HEAD
 }
 
 /// The byte that ends the lines of a file with this head: a line feed, or the carriage return of old Macs.
 pub(crate) fn line_end(head: &[u8]) -> u8 {
     if head.contains(&b'\n') { b'\n' } else { b'\r' }
+}
+
+/// Repeats a read that a signal has interrupted, which the CSV reader would take for a failure.
+struct Uninterrupted<'a>(Box<dyn Bytes + 'a>);
+
+impl Read for Uninterrupted<'_> {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        loop {
+            match self.0.read(bytes) {
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+                result => return result,
+            }
+        }
+    }
 }
 
 /// Hashes and counts the bytes that are read.

@@ -223,8 +223,7 @@ impl Orders {
             possible.retain(|candidate| candidate.order != DateOrder::YearFirst);
         }
         // Dates with points put the day first, wherever they are used.
-        let date = text.split([' ', ',']).next().unwrap_or_default();
-        if date.matches('.').count() == 2 {
+        if has_dotted_date(text) {
             possible.retain(|candidate| candidate.order == DateOrder::DayFirst);
         }
         // Rows that are equally far apart in one order only are written in that order.
@@ -265,6 +264,12 @@ impl Orders {
             }),
         }
     }
+}
+
+/// Whether a time starts with a date such as `16.06.2025`.
+pub(crate) fn has_dotted_date(text: &str) -> bool {
+    let date = text.split([' ', ',']).next().unwrap_or_default();
+    date.matches('.').count() == 2
 }
 
 /// `5 June 2025`

@@ -1,19 +1,17 @@
 //! How the cells of a table are written: its times and its decimal sign.
 
-use csv::StringRecord;
-
 use super::TextFile;
 use super::choices::{Choices, DecimalSign, OpenError};
 use super::layout::{Layout, Load};
 use super::number::Signs;
-use super::record::Records;
+use super::record::{Records, Splitting};
 use super::sample::Sample;
-use super::time::{Orders, TimeForm};
+use super::time::{Orders, TimeForm, has_dotted_date};
 
 /// How the cells of a table are written.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Writing {
-    pub(crate) separator: u8,
+    pub(crate) splitting: Splitting,
     pub(crate) form: TimeForm,
     pub(crate) decimal: DecimalSign,
 }
@@ -26,22 +24,23 @@ impl Writing {
         layout: &Layout,
         choices: &Choices,
     ) -> Result<Self, OpenError> {
+        let has_commas = sample.splitting.separator == b',';
         let mut evidence = Evidence {
             layout,
             orders: Orders::new(),
             signs: Signs::default(),
             has_order: layout.form.is_some() || choices.dates.is_some(),
-            // Between commas, numbers without quotes have points, and so has every one that has none at all.
-            has_sign: sample.separator == b',' || choices.decimal.is_some(),
+            // Most such tables have only whole numbers, and would be read twice for nothing.
+            has_sign: has_commas || choices.decimal.is_some(),
         };
         for record in sample.records.iter().skip(layout.skipped) {
             evidence.see(&|column| Some(&record.get(column)?.text));
         }
         if !evidence.is_clear() && !sample.is_whole {
-            let mut text = source.rewound()?;
-            let mut records = Records::of(&mut text, sample.separator);
-            let mut record = StringRecord::default();
-            while !evidence.is_clear() && records.read(&mut record)? {
+            let mut records = Records::of(source.rewound()?, &sample.splitting);
+            while !evidence.is_clear()
+                && let Some(record) = records.read()?
+            {
                 evidence.see(&|column| record.get(column).map(str::trim));
             }
         }
@@ -50,11 +49,16 @@ impl Writing {
             (None, Some(order)) => TimeForm::Text(order),
             (None, None) => TimeForm::Text(evidence.orders.decide()?),
         };
+        // Tables with commas are usually English, but a German LibreOffice writes them too.
+        let mut times = sample.rows().filter_map(|row| row.get(layout.time));
+        let looks_english =
+            evidence.signs.look_english() && !times.any(|time| has_dotted_date(&time.text));
+        let is_english = has_commas && (looks_english || choices.takes_first && !choices.strict);
         let decimal = choices
             .decimal
-            .map_or_else(|| evidence.signs.decide(sample.separator), Ok)?;
+            .map_or_else(|| evidence.signs.decide(is_english), Ok)?;
         Ok(Self {
-            separator: sample.separator,
+            splitting: sample.splitting.clone(),
             form,
             decimal,
         })

@@ -221,10 +221,10 @@ test("the clouds get documents of their own, with notes on what is lost", async 
   assert.equal(refusal(() => readManifest(MANIFEST.replace("12", "many"))).line, 12);
 });
 
-test("a trace may be in UTF-16 or Windows-1252, and a manifest may start with a byte order mark", async () => {
+test("a trace may be in UTF-16 or have invalid bytes in a heading, and a manifest may start with a byte order mark", async () => {
   await Promise.all([init(), manifests.init()]);
   const text = "time,other,Büro – €\n08:00,1,600\n08:01,1,900\n08:02,1,300\n";
-  const replayed = (bytes) => replay({ name: "load.csv", bytes, column: "Büro – €" }, ["hpa"]);
+  const replayed = (bytes) => replay({ name: "load.csv", bytes, column: "3" }, ["hpa"]);
   const utf16 = () => Buffer.from(`\ufeff${text}`, "utf16le");
   const windows1252 = Buffer.from(text.replace("– €", "\x96 \x80"), "latin1");
   for (const bytes of [Buffer.from(`\ufeff${text}`), utf16(), utf16().swap16(), windows1252]) {

@@ -8,11 +8,10 @@ use std::io::Cursor;
 
 use js_sys::JSON;
 use quorate_recordings::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question,
-    TextFile, TimeUnit,
+    Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, TextFile,
+    TimeUnit,
 };
 use quorate_traces::Trace;
-use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::argument::{self, Fields, shown};
 use crate::error::{Code, QuorateError};
@@ -49,15 +48,6 @@ const WORDS: [(&str, &str, Choice); 15] = [
     ("times", "days", Choice::Times(TimeUnit::Days)),
 ];
 
-#[wasm_bindgen]
-extern "C" {
-    type TextDecoder;
-    #[wasm_bindgen(constructor)]
-    fn new(label: &str) -> TextDecoder;
-    #[wasm_bindgen(method)]
-    fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
-}
-
 /// Reads the trace that has these fields.
 pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
     let name = argument::text(&fields.get("name")?, "trace.name")?;
@@ -70,11 +60,7 @@ pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
 /// The text of the trace that has these fields.
 pub fn file(fields: &Fields<'_>) -> Result<TextFile<'static>, QuorateError> {
     let bytes = argument::bytes(&fields.get("bytes")?, "trace.bytes")?;
-    TextFile::new(Cursor::new(bytes), decode).map_err(|error| refusal(error.into()))
-}
-
-fn decode(encoding: Encoding, bytes: &[u8]) -> String {
-    TextDecoder::new(encoding.label()).decode(bytes)
+    TextFile::new(Cursor::new(bytes)).map_err(|error| refusal(error.into()))
 }
 
 /// The reason why a file was not read, with the fields that would settle a question.

@@ -5,7 +5,7 @@ use std::io::Read;
 use std::rc::Rc;
 
 use quorate_advisor::study::{Manifest, Subject};
-use quorate_engine::shared::file::{GivenFile, decode};
+use quorate_engine::shared::file::GivenFile;
 use quorate_manifests::hpa::NodeSize;
 use quorate_manifests::{CloudError, Found, Pod};
 use quorate_recordings::{Encoding, decoded};
@@ -61,7 +61,7 @@ fn encoded(text: &str, encoding: Encoding) -> Vec<u8> {
     match encoding {
         Encoding::Utf16Le => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         Encoding::Utf16Be => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        _ => text.into(),
+        Encoding::Utf8 => text.into(),
     }
 }
 
@@ -107,7 +107,7 @@ impl Text {
         let encoding = Encoding::of(&bytes);
         Some(Self {
             id: id.clone(),
-            body: decoded(&bytes, decode).ok()?,
+            body: decoded(&bytes).ok()?,
             encoding,
             has_mark: bytes.starts_with(&encoded(BYTE_ORDER_MARK, encoding)),
         })

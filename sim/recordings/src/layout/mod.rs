@@ -12,10 +12,10 @@ use quorate_traces::time::DateOrder;
 
 use super::cell::Cell;
 use super::choices::{Answer, Choice, Choices, DecimalSign, OpenError, Question};
-use super::names;
 use super::number::{self, seconds_of_rate};
 use super::sample::Sample;
 use super::time::{TimeForm, form_of_numbers, is_unix_time};
+use super::{encoding, migrations, names};
 use crate::rows::{Combine, Content, SeriesChoice};
 
 /// What each row adds to the load.
@@ -102,7 +102,7 @@ impl Layout {
             is_descending: draft.is_descending(time, clock, form, &labels),
             seconds: draft.seconds(&load, units.map(Vec::as_slice)),
             powers: draft.powers(units.map(Vec::as_slice)),
-            notes: draft.notes(&load, units.map(Vec::as_slice), sample.separator),
+            notes: draft.notes(&load, units.map(Vec::as_slice), sample.splitting.separator),
             is_first: load == draft.earlier(&numbers) || matches!(load, Load::Events(_)),
             numbers,
             labels,
@@ -166,12 +166,17 @@ impl Layout {
     }
 
     /// What of the layout belongs to the identity of a trace.
-    pub(super) fn identity(&self) -> String {
-        match &self.load {
-            Load::Columns(columns) if !self.is_first && columns.len() == 1 => {
-                self.column(columns[0])
+    pub(super) fn identity(&self, sample: &Sample) -> String {
+        let column = match &self.load {
+            Load::Columns(columns) if !self.is_first && columns.len() == 1 => columns[0],
+            _ => return String::new(),
+        };
+        let header = self.skipped.checked_sub(1).map(|at| &sample.bytes[at]);
+        match header.and_then(|header| header.get(column)) {
+            Some(heading) if str::from_utf8(heading).is_err() => {
+                format!("column `{}`", migrations::hashed_heading(heading))
             }
-            _ => String::new(),
+            _ => self.column(column),
         }
     }
 }
@@ -370,7 +375,8 @@ impl Draft<'_> {
             return found
                 .map(|column| Load::Columns(vec![column]))
                 .ok_or_else(|| {
-                    let what = format!("there is no numeric column `{wanted}`");
+                    let cause = encoding::advice(&self.header.unwrap_or_default().concat());
+                    let what = format!("there is no numeric column `{wanted}`{cause}");
                     self.question(what, numbers, false)
                 });
         }

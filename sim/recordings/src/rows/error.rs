@@ -4,6 +4,8 @@ use std::fmt;
 
 use jiff::civil::DateTime;
 
+use crate::encoding::advice;
+
 const EXTRA_FIELD: &str =
     "; put a number with a comma, such as 2,74 or 90,000, in quotes, or name every column";
 
@@ -134,7 +136,7 @@ pub struct Column {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FieldFault {
     /// The text is not a time.
-    #[error("`{0}` is not a time (YYYY-MM-DD hh:mm:ss, ISO 8601, or seconds since 1970)")]
+    #[error("`{0}` is not a time (YYYY-MM-DD hh:mm:ss, ISO 8601, or seconds since 1970){advice}", advice = advice(.0))]
     NotATime(String),
     /// The time has a different format from that of the first row.
     #[error("`{0}` uses a different time format than the first row")]
@@ -151,7 +153,7 @@ pub enum FieldFault {
     #[error("`{0}` is not a sample such as [1700000000, \"12.5\"]")]
     NotASample(String),
     /// The text is not a decimal number.
-    #[error("`{0}` is not a number")]
+    #[error("`{0}` is not a number{advice}", advice = advice(.0))]
     NotANumber(String),
     /// The number is negative.
     #[error("`{0}` is negative")]

@@ -198,7 +198,7 @@ fn files_that_are_no_traces_are_refused() {
         OpenError::Refused(TraceError::Field {
             line: 2,
             column,
-            fault: FieldFault::NotANumber("ÿ".to_owned())
+            fault: FieldFault::NotANumber("\u{fffd}".to_owned())
         })
     );
     let long = refuse(&format!("0,1\n60,{}\n", "x".repeat(10_000)));

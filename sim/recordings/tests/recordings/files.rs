@@ -6,7 +6,7 @@ use std::io::{self, Cursor, Read, Seek, SeekFrom};
 use quorate_base::Micros;
 use quorate_recordings::{Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, TextFile};
 
-use crate::support::{ask, decode, open};
+use crate::support::{ask, open, refusal};
 
 /// Requests from 2025-06-16 08:00 on, hour by hour.
 const HOURS: [u64; 12] = [
@@ -224,18 +224,6 @@ fn rows_in_another_order_and_encoding() {
         let bytes: Vec<u8> = marked.encode_utf16().flat_map(unit).collect();
         assert_eq!(counts(&bytes, &Choices::default()), HOURS);
     }
-    let windows = [
-        b"Zeit;B\xfcro;Anfragen\n".to_vec(),
-        text.replace(',', ";x;").into_bytes(),
-    ]
-    .concat();
-    let opened = open(&windows, &Choices::default()).unwrap();
-    assert_eq!(opened.trace.rows().len(), 12);
-    assert!(
-        opened.notes[0].contains("Windows-1252"),
-        "{:?}",
-        opened.notes
-    );
 }
 
 #[test]
@@ -364,13 +352,27 @@ fn json_beside_the_rules() {
         lines.trim_end().replace('\n', ",\n").replacen(',', "", 1)
     );
     assert_eq!(counts(list.as_bytes(), &Choices::default()), HOURS);
-    // A gap as Python writes it.
+    let commented = list
+        .replacen('\n', " // first\n/* of\nthe shop */", 1)
+        .replace(']', ",]");
+    assert_eq!(counts(commented.as_bytes(), &Choices::default()), HOURS);
     let gap = open(
-        lines.replacen("517", "NaN", 1).as_bytes(),
+        lines.replacen("517", "null", 1).as_bytes(),
         &Choices::default(),
     )
     .unwrap();
     assert_eq!((gap.trace.rows().len(), gap.report.absent), (11, 1));
+    // Python writes these for a gap. Comments and fences must not shift the line of the error.
+    for (text, line) in [(&lines, 3), (&fenced, 3), (&commented, 4)] {
+        for word in ["NaN", "Infinity", "-Infinity"] {
+            let said = refusal(text.replacen("517", word, 1));
+            let start = format!("line {line}: this is not valid JSON");
+            assert!(
+                said.starts_with(&start) && said.ends_with("write null instead"),
+                "{said}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -449,7 +451,7 @@ fn an_interrupted_read_is_repeated() {
             file: Cursor::new(text.as_bytes()),
             is_due: false,
         };
-        let mut file = TextFile::new(source, decode).unwrap();
+        let mut file = TextFile::new(source).unwrap();
         let interrupted =
             quorate_recordings::open("load", &mut file, &Choices::default(), &mut |_| {});
         let expected = open(text.as_bytes(), &Choices::default());

@@ -2,7 +2,7 @@
 
 use quorate_recordings::{BadRows, Choices};
 
-use crate::support::{assert_noted, open, opened, requests};
+use crate::support::{assert_noted, open, opened, refusal, requests};
 
 fn table(header: &str, values: &[&str]) -> String {
     let row = |(minute, value)| format!("2025-06-16T08:0{minute}:00Z,{value}\n");
@@ -12,12 +12,6 @@ fn table(header: &str, values: &[&str]) -> String {
     )
 }
 
-fn refusal(text: &str) -> String {
-    open(text.as_bytes(), &Choices::default())
-        .unwrap_err()
-        .to_string()
-}
-
 #[test]
 fn a_field_beyond_the_header_is_not_dropped() {
     for (values, line) in [
@@ -25,7 +19,7 @@ fn a_field_beyond_the_header_is_not_dropped() {
         (["900", "90,000", "91,000"], 3),
         (["2,", "3,", "2,74"], 4),
     ] {
-        let said = refusal(&table("time,requests", &values));
+        let said = refusal(table("time,requests", &values));
         let start = format!("line {line}: expected 2 fields, found 3; put a number with a comma");
         assert!(said.starts_with(&start), "{said}");
     }
@@ -57,7 +51,7 @@ fn a_multiplier_in_the_header_is_applied() {
 
 #[test]
 fn a_table_without_usable_rows_names_the_cause() {
-    let said = refusal(&table("time,requests", &["", "", ""]));
+    let said = refusal(table("time,requests", &["", "", ""]));
     assert!(
         said.contains("no column besides the times has numbers"),
         "{said}"

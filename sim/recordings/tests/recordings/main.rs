@@ -11,9 +11,11 @@ mod curves;
 mod encodings;
 mod files;
 mod headers;
+mod libre_office;
 mod logs;
 mod plausibility;
 mod prometheus;
+mod separators;
 mod support;
 mod ticks;
 #[cfg(feature = "traces")]

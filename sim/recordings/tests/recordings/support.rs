@@ -2,15 +2,10 @@
 
 use std::io::Cursor;
 
-use quorate_recordings::{Choices, Encoding, OpenError, Opened, Question, TextFile};
-
-pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
-    let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes()).unwrap();
-    encoding.decode_with_bom_removal(bytes).0.into_owned()
-}
+use quorate_recordings::{Choices, OpenError, Opened, Question, TextFile};
 
 pub(crate) fn open(bytes: &[u8], choices: &Choices) -> Result<Opened, OpenError> {
-    let mut file = TextFile::new(Cursor::new(bytes), decode)?;
+    let mut file = TextFile::new(Cursor::new(bytes))?;
     quorate_recordings::open("load", &mut file, choices, &mut |_| {})
 }
 
@@ -23,6 +18,12 @@ pub(crate) fn ask(text: &str) -> Question {
         Err(OpenError::Unclear(question)) => question,
         other => panic!("{other:?} for {text}"),
     }
+}
+
+pub(crate) fn refusal(bytes: impl AsRef<[u8]>) -> String {
+    open(bytes.as_ref(), &Choices::default())
+        .unwrap_err()
+        .to_string()
 }
 
 /// Opens a file with the answer to its question that is written as `option`.

@@ -3,30 +3,15 @@
 use std::io::{self, Read, Seek, SeekFrom};
 
 use js_sys::Uint8Array;
-use quorate_recordings::{Encoding, TextFile};
-use wasm_bindgen::prelude::wasm_bindgen;
+use quorate_recordings::TextFile;
 use web_sys::{Blob, FileReaderSync};
 
 /// The number of bytes that one read fetches from the browser.
 const SLICE_BYTES: u64 = 4 << 20;
 
-#[wasm_bindgen]
-extern "C" {
-    type TextDecoder;
-    #[wasm_bindgen(constructor)]
-    fn new(label: &str) -> TextDecoder;
-    #[wasm_bindgen(method)]
-    fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
-}
-
-/// Decodes the bytes of a file. See [`quorate_recordings::Decoder`].
-pub fn decode(encoding: Encoding, bytes: &[u8]) -> String {
-    TextDecoder::new(encoding.label()).decode(bytes)
-}
-
 /// Opens a file of the browser as text. Only workers may call this.
 pub fn text_file(blob: Blob) -> io::Result<TextFile<'static>> {
-    TextFile::new(GivenFile::new(blob)?, decode)
+    TextFile::new(GivenFile::new(blob)?)
 }
 
 /// A buffered reader for a browser file. It reads synchronously, which only a web worker may do.

@@ -320,7 +320,7 @@ mod tests {
             .map(|hour| format!("2025-06-05 {hour}:00:00,600"))
             .collect();
         let bytes = Cursor::new(format!("period,count\n{}\n", rows.join("\n")));
-        let file = TextFile::new(bytes, crate::shared::file::decode).unwrap();
+        let file = TextFile::new(bytes).unwrap();
         engine.open_file("shop.csv", file, &mut |_| {});
     }
 

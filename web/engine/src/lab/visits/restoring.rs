@@ -47,7 +47,7 @@ impl Visit {
     }
 
     fn load(&mut self, text: String) -> Reply {
-        let file = TextFile::new(Cursor::new(text), crate::shared::file::decode).unwrap();
+        let file = TextFile::new(Cursor::new(text)).unwrap();
         self.engine.open_file("scenario.json", file, &mut |_| {});
         self.engine.reply()
     }
