@@ -1,6 +1,7 @@
 //! Decides what new files replace in the settings, and what they keep.
 //!
 //! - A file that a link names takes its place, and changes nothing else.
+//! - A refused file replaces nothing, unless it comes with other files.
 //! - The user's files and the samples exclude each other.
 //! - A recording together with a new manifest is another service, which replaces all earlier files.
 //! - Either one alone joins the other files. The values that were typed for the file before it are cleared.
@@ -74,8 +75,14 @@ impl Settings {
         self.set_own(&name);
     }
 
-    /// Reads the same files in another way.
+    /// Reads the same files in another way, or a file that was refused.
     pub fn reread(&mut self, source: Source) {
+        if !source.files().eq(self.recording.files()) {
+            self.take(&Dropped {
+                recordings: source.files().cloned().collect(),
+                ..Dropped::default()
+            });
+        }
         let has_same_load = self.recording.has_load_of(&source);
         self.recording = source;
         if !has_same_load {

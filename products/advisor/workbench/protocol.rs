@@ -287,6 +287,8 @@ pub struct Warning {
 #[derive(Default, Serialize, Deserialize)]
 pub struct Tuned {
     pub headline: Option<String>,
+    /// Whether the headline asks the user to test a pod under load.
+    pub asks_for_load_test: bool,
     /// The comparison of the policies at equal overload.
     pub verdict: Option<String>,
     /// The warnings that the scores lack.

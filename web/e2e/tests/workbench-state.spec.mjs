@@ -252,6 +252,43 @@ test("entering the limit that a field already shows confirms it", async ({ bench
   await expect(bench.verdict).not.toContainText("first test a pod under load");
 });
 
+for (const { value, fact } of [
+  { value: 500, fact: "is limited to 500m" },
+  { value: 400, fact: "At 400m" },
+]) {
+  test(`a load test that showed ${value}m is entered below the headline`, async ({ bench, page }) => {
+    const field = "Most CPU that it used";
+    const untested = deployment(500).replace(/, annotations: .*?}/, "");
+    await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), untested) });
+    await expect(bench.verdict).toContainText("first test a pod under load");
+    await expect(bench.card("Result").getByRole("spinbutton", { name: field })).toHaveValue("");
+    await bench.set(field, value);
+    await expect(bench.card("Recording")).toContainText(fact);
+    await bench.tuned();
+    await expect(bench.verdict).toContainText(/CPU target of shop\/web|Keep shop\/web as it is: no change/);
+    await expect(bench.card("Result").getByRole("spinbutton")).toBeHidden();
+  });
+}
+
+test("a refused file leaves the result in place until the user takes a remedy", async ({ bench, page }) => {
+  await drop(page, SERVICE);
+  await bench.settled("cpu.csv");
+  await bench.tuned();
+  const headline = await bench.verdict.textContent();
+  const refused = {
+    "notes.txt": "Notes\n1,2,milk\n3,4\n",
+    "typo.csv": REQUESTS.replace(",200", ",many"),
+  };
+  for (const [name, text] of Object.entries(refused)) {
+    await drop(page, { [name]: text });
+    await expect(page.getByRole("alert")).toContainText(name);
+    await expect(bench.card("Recording")).toContainText("cpu.csv");
+    await expect(bench.verdict).toHaveText(headline);
+  }
+  await bench.button("Skip invalid rows").click();
+  await expect(bench.card("Recording")).toContainText(/typo\.csv.*Invalid rows skipped/);
+});
+
 test("the same recording with a new manifest is another service, whose report is on CPU", async ({ bench, page }) => {
   const policy = (name) => page.getByRole("group", { name, exact: true });
   await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), deployment(500)) });

@@ -36,11 +36,7 @@ pub fn sizes(state: State) -> AnyView {
         let given = it.inputs.request_duration.map(Micros::as_millis);
         given.unwrap_or(state.sizes().request_millis) as f64
     });
-    let set_capacity = Callback::new(move |rate: f64| {
-        state.edit(|it| {
-            it.inputs.capacity = Some(Capacity::RateMilli((rate * 1e3).round().max(1.0) as u64));
-        });
-    });
+    let set_capacity = Callback::new(move |rate| set_capacity(state, rate));
     let set_duration = move |millis: f64| {
         state.edit(|it| {
             it.inputs.request_duration = Some(Micros::from_millis(millis.round().max(1.0) as u64));
@@ -76,6 +72,38 @@ pub fn sizes(state: State) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+/// The field for the result of a load test. It starts blank, because no value that the page knows has been tested.
+pub fn load_test(state: State) -> AnyView {
+    let blank = Memo::new(|_| f64::NAN);
+    let field = if state.reading.read().as_ref().is_some_and(|it| it.is_cpu) {
+        let set = Callback::new(move |millicores| set_ceiling(state, millicores));
+        number("Most CPU that it used", "millicores", blank, set)
+    } else {
+        let set = Callback::new(move |rate| set_capacity(state, rate));
+        number("Most load that it served", "requests/s", blank, set)
+    };
+    view! { <div class="load-test"><p class="sub">"Load one pod until its latency rises."</p>{field}</div> }.into_any()
+}
+
+fn set_capacity(state: State, rate: f64) {
+    let capacity = Capacity::RateMilli((rate * 1e3).round().max(1.0) as u64);
+    state.edit(|it| it.inputs.capacity = Some(capacity));
+}
+
+fn set_ceiling(state: State, millicores: f64) {
+    let (limit, request) = (
+        millicores as u64,
+        untrack(|| state.sizes()).cpu_request_milli,
+    );
+    state.edit(|it| {
+        it.inputs.cpu_limit_milli = Some(limit).filter(|&limit| limit > 0);
+        // A study takes a limit below the request for a mistake, unless both are given.
+        if limit > 0 && Some(limit) < request {
+            it.inputs.cpu_request_milli = request;
+        }
+    });
 }
 
 /// A field for millicores. It is blank if the value is not set, and entering zero clears it.

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use quorate_web::shared::icon::{Icon, IconName};
 
+use super::assumptions;
 use super::controls::{live, text_button, with_code};
 use super::state::State;
 use super::tuning::{self, Phase};
@@ -10,6 +11,16 @@ use crate::protocol::Warning;
 
 pub fn card(state: State) -> impl IntoView {
     let headline = Memo::new(move |_| tuning::headline(state));
+    let asks_for_load_test = Memo::new(move |_| {
+        let inputs = &state.settings.read().inputs;
+        let is_cpu = state.reading.read().as_ref().is_some_and(|it| it.is_cpu);
+        let is_given = if is_cpu {
+            inputs.cpu_limit_milli.is_some()
+        } else {
+            inputs.capacity.is_some()
+        };
+        !is_given && state.phase.get() == Phase::Done && state.tuned.read().asks_for_load_test
+    });
     let sentences = move || {
         headline
             .get()
@@ -20,6 +31,7 @@ pub fn card(state: State) -> impl IntoView {
     view! {
         <section class="verdict" aria-label="Result" aria-busy=move || state.is_busy.get().to_string()>
             <div class="headline" role="status" class:u-bad=move || state.error.read().is_some()>{sentences}</div>
+            {live(Box::new(move || asks_for_load_test.get().then(|| untrack(|| assumptions::load_test(state)))))}
             <div class="row">{progress(state)}</div>
         </section>
     }

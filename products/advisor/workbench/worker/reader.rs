@@ -116,7 +116,10 @@ fn explain(part: &Part, file: &File, error: OpenError) -> Unread {
                 skips_bad_rows: true,
                 ..part.clone()
             };
-            remedies.push(remedy("Skip invalid rows", lenient));
+            // A file without valid rows is no recording, and must not replace one.
+            if !matches!(read(&lenient, file), Err(OpenError::Refused(_))) {
+                remedies.push(remedy("Skip invalid rows", lenient));
+            }
         }
         OpenError::Refused(TraceError::Json { .. } | TraceError::OneColumn { .. }) => {
             // The page has no options, so it tries the one that the reader suggests.

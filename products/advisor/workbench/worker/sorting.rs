@@ -4,11 +4,12 @@ use web_sys::File;
 
 use super::Worker;
 use super::manifests::{Contents, Text};
+use super::reader::Unread;
 use super::store::identify;
 use crate::intake::Dropped;
-use crate::protocol::Problem;
+use crate::protocol::{Offer, Problem};
 use crate::settings::{Entry, Settings};
-use crate::source::{FileId, Part};
+use crate::source::{FileId, Group, Part, Source, Usage};
 
 /// Stores the files that can be used. The page applies the result to its settings.
 pub async fn sort(worker: &Worker, settings: &Settings, files: Vec<File>) -> Dropped {
@@ -17,6 +18,7 @@ pub async fn sort(worker: &Worker, settings: &Settings, files: Vec<File>) -> Dro
         ..Dropped::default()
     };
     let (mut manifests, mut workloads) = (Vec::new(), Vec::new());
+    let is_alone = files.len() == 1;
     for file in files {
         let id = match identify(&file) {
             Ok(id) => id,
@@ -48,6 +50,12 @@ pub async fn sort(worker: &Worker, settings: &Settings, files: Vec<File>) -> Dro
                     dropped.has_refused_recording = true;
                     dropped.refusals.push(unread.problem);
                     continue;
+                }
+                // The link that waits for a file can have the remedy already, and so can the settings.
+                Err(unread)
+                    if unread.problem.is_error && is_alone && !names(settings, &dropped, &id) =>
+                {
+                    dropped.refusals.push(with_remedies(unread));
                 }
                 _ => dropped.recordings.push(id.clone()),
             },
@@ -89,4 +97,25 @@ pub async fn sort(worker: &Worker, settings: &Settings, files: Vec<File>) -> Dro
         dropped.autoscalers.extend(entries);
     }
     dropped
+}
+
+/// Whether the settings have this recording, or wait for one.
+fn names(settings: &Settings, dropped: &Dropped, id: &FileId) -> bool {
+    let mut files = settings.recording.files();
+    files.any(|file| file.has_contents_of(id) || dropped.awaited.contains(file))
+}
+
+/// The refusal of a recording, which replaces the loaded one only if the user takes a remedy.
+fn with_remedies(unread: Unread) -> Problem {
+    let offers = unread.remedies.into_iter().map(|remedy| {
+        let group = Group {
+            parts: vec![remedy.part],
+            usage: Usage::Only(0),
+        };
+        Offer::new(&remedy.label, Source::Files(group))
+    });
+    Problem {
+        offers: offers.collect(),
+        ..unread.problem
+    }
 }

@@ -92,7 +92,10 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
                 .collect(),
         }
     });
+    let kept = findings.advice.as_ref().filter(|it| it.is_kept);
     Tuned {
+        asks_for_load_test: kept
+            .is_some_and(|it| it.load_test_percent.is_some() || it.possibility.is_some()),
         headline: advice.as_ref().and(findings.headline.first()).cloned(),
         verdict: findings
             .headline
