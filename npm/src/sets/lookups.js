@@ -7,9 +7,6 @@
 /** Reading the size of a set takes a call too, so it is read once in this many lookups. */
 const LOOKUPS_PER_CHECK = 64;
 
-/** Older engines lack it. @type {((this: string) => boolean) | undefined} */
-const isWellFormed = Object(String.prototype).isWellFormed;
-
 /**
  * The property that holds a set's cache. A proxy of the set finds a property, but not the set's entry in a `WeakMap`.
  */
@@ -52,6 +49,7 @@ const UPDATES = {
 export function cachingMethods(prototype) {
   /** @type {[PropertyKey, Function][]} */
   const methods = Object.entries(UPDATES).map(([name, update]) => [name, updating(prototype[name], update)]);
+  // Safari lacks this symbol.
   if (Symbol.dispose) methods.push([Symbol.dispose, updating(prototype.free, () => false)]);
   return [...methods, ["has", caching(prototype.has)]];
 }
@@ -63,7 +61,7 @@ function caching(lookUp) {
     const cache = this[CACHE]?.();
     if (cache?.elements?.has(element)) return true;
     // Anything but a well-formed string is an error, which the module reports.
-    if (cache?.elements && typeof element === "string" && isWellFormed?.call(element)) return false;
+    if (cache?.elements && typeof element === "string" && element.isWellFormed()) return false;
     const isFound = lookUp.call(this, element);
     if (!cache) {
       // A frozen set takes no property, and stays without a cache.

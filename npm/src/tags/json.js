@@ -14,9 +14,7 @@ export function encode(body) {
   return JSON.stringify(body, function (name, value) {
     const original = /** @type {Record<string, unknown>} */ (this)[name];
     if (original instanceof Date) return { time: value };
-    if (original instanceof Uint8Array) {
-      return { bytes: btoa(Array.from(original, (byte) => String.fromCharCode(byte)).join("")) };
-    }
+    if (original instanceof Uint8Array) return { bytes: original.toBase64() };
     if (value instanceof Map) return Object.fromEntries(value);
     if (typeof value === "bigint") return { decimal: String(value) };
     // Without its operand, a comparison would match every value.

@@ -8,7 +8,7 @@ import { Listener, Scope, registrations } from "./listeners.js";
 import { Names } from "./names.js";
 import { Origins } from "./origins.js";
 import { Paths, withoutValues } from "./paths.js";
-import { hexOf, unpack } from "./values.js";
+import { unpack } from "./values.js";
 
 /** @typedef {import("../../quorate.js").DocState} DocState */
 /** @typedef {import("./listeners.js").Audience & { kind: number, id: number, data: any }} QueuedEvent */
@@ -326,7 +326,7 @@ export class Session {
    * @param {Function} listener
    */
   listenToText(event, address, listener) {
-    const [own, key] = [this.#createListener(address, TEXT_EDITS, listener), event + hexOf(address)];
+    const [own, key] = [this.#createListener(address, TEXT_EDITS, listener), event + address.toHex()];
     const listeners = this.#byText.get(key) ?? new Set();
     this.#byText.set(key, listeners.add(own));
     return () => {

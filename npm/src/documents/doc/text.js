@@ -4,7 +4,7 @@ import { QuorateError } from "../../shared/error.js";
 import { Container, locate } from "./container.js";
 import { packDelta } from "./delta.js";
 import * as direct from "./direct.js";
-import { checkCount, checkFunction, checkRecord, checkString, hexOf } from "./values.js";
+import { checkCount, checkFunction, checkRecord, checkString } from "./values.js";
 
 /**
  * The formatting of text: names such as `bold`, with JSON values. In a change, `null` removes an attribute.
@@ -157,5 +157,5 @@ export class SharedText extends Container {
  * @param {SharedText} text
  */
 export function idOfText(text) {
-  return hexOf(locate(text).address);
+  return locate(text).address.toHex();
 }

@@ -130,11 +130,6 @@ export function bytesOf(view, what) {
   return view.buffer.byteLength > 0 ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength) : new Uint8Array();
 }
 
-/** @param {Uint8Array} bytes */
-export function hexOf(bytes) {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-}
-
 /**
  * A name or a key, which must have one form as bytes.
  *
@@ -146,9 +141,7 @@ export function checkText(text, what) {
   if (typeof text !== "string") {
     throw new QuorateError("bad-argument", `${what} must be a string, not ${shownType(text)}`);
   }
-  if (!(/** @type {any} */ (text).isWellFormed?.() ?? !/\p{Surrogate}/u.test(text))) {
-    throw new QuorateError("bad-argument", `${what} contains a lone surrogate`);
-  }
+  if (!text.isWellFormed()) throw new QuorateError("bad-argument", `${what} contains a lone surrogate`);
   return text;
 }
 

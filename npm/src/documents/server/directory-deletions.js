@@ -54,7 +54,7 @@ export async function settle(directory) {
  * @param {boolean} deletes Whether the document is removed with it.
  */
 export async function writeRecords(directory, records, deletes) {
-  const text = records.map((record) => `${Buffer.from(record).toString("base64")}\n`).join("");
+  const text = records.map((record) => `${record.toBase64()}\n`).join("");
   if (!deletes) return directory.replace(DELETIONS_FILE, text);
   await directory.replace(NEXT_FILE, text);
   await removeDocument(directory);

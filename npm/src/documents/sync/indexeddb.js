@@ -55,14 +55,8 @@ export async function storeInBrowser(doc, name, { onError } = {}) {
   }
 }
 
-/**
- * Carries `WRITTEN`, and the number of each deletion, to the other stores of a name. Where there is no such channel,
- * they notice a deletion at their next write.
- *
- * @param {string} name
- */
+/** Carries `WRITTEN`, and the number of each deletion, to the other stores of a name. @param {string} name */
 function storeChannel(name) {
-  if (typeof BroadcastChannel === "undefined") return undefined;
   return new BroadcastChannel(`quorate-deletions:${name}`);
 }
 
@@ -194,8 +188,8 @@ class BrowserStore {
     const deletions = await deleteRecords(database, this.#name).finally(() => database.close());
     this.#end();
     const channel = storeChannel(this.#name);
-    channel?.postMessage(deletions);
-    channel?.close();
+    channel.postMessage(deletions);
+    channel.close();
   }
 
   #stop() {
@@ -230,13 +224,13 @@ class BrowserStore {
 
   #listenToOtherStores() {
     this.#channel = storeChannel(this.#name);
-    this.#channel?.addEventListener("message", ({ data }) => {
+    this.#channel.addEventListener("message", ({ data }) => {
       if (data === WRITTEN) this.#otherTabs.catchUp();
       // The number tells a store that has opened since the deletion to go on.
       else if (data > this.#deletions) this.#onDeleted();
     });
     // It must not keep Node running.
-    /** @type {any} */ (this.#channel)?.unref?.();
+    /** @type {any} */ (this.#channel).unref?.();
   }
 
   /**

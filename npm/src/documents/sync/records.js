@@ -179,7 +179,7 @@ export async function deleteRecords(database, name) {
 function readAtOnce(database, read) {
   const transaction = database.transaction(STORE, "readonly");
   const result = read(transaction.objectStore(STORE));
-  transaction.commit?.();
+  transaction.commit();
   return unlessClosed(database, result);
 }
 
@@ -227,7 +227,7 @@ function rangeOf(name) {
  * @returns {Promise<void>}
  */
 function commit(transaction) {
-  transaction.commit?.();
+  transaction.commit();
   /** @type {Promise<void>} */
   const outcome = new Promise((resolve, reject) => {
     transaction.oncomplete = () => resolve();

@@ -3,7 +3,7 @@
 import { QuorateError } from "../../shared/error.js";
 import { concatenate } from "../../shared/hosting/browser/bytes.js";
 import { REPLACE } from "../host/files.js";
-import { hex, sha256Now } from "../host/hash.js";
+import { sha256Now } from "../host/hash.js";
 
 const HASH_BYTES = 32;
 
@@ -52,7 +52,7 @@ export class WholeSnapshots {
     const copies = [];
     return {
       update: (piece) => void copies.push(new Uint8Array(piece)),
-      hex: async () => hex(await sha256(concatenate(copies))),
+      hex: async () => (await sha256(concatenate(copies))).toHex(),
     };
   }
 }

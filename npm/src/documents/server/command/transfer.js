@@ -170,7 +170,7 @@ class Tally {
  */
 async function print(name, doc) {
   const line = JSON.stringify({ name, data: doc }, (_, value) =>
-    value instanceof Uint8Array ? { $base64: Buffer.from(value).toString("base64") } : value,
+    value instanceof Uint8Array ? { $base64: value.toBase64() } : value,
   );
   if (!process.stdout.write(`${line}\n`)) await once(process.stdout, "drain");
 }
