@@ -4,8 +4,8 @@ use super::context::{Context, Ran, before_counting};
 use crate::counts::Counts;
 use crate::process;
 
-/// The commit of version 0.8.0.
-const RELEASE: &str = "3706e79a";
+/// The commit of version 0.9.0.
+const RELEASE: &str = "40450d59";
 
 /// The test program of a release also serves as its node process.
 const SCRIPT: &str = r#"set -e

@@ -157,7 +157,7 @@ test("options are checked, and so is a generator whose commands all fail", async
   for (const [options, message] of [
     [{ machine: new Store() }, /options.machine must be a function/],
     [{ machine: () => ({ apply() {} }) }, /method `snapshot`/],
-    [{ machine: () => Object.assign(new Store(), { apply: (_, s = {}) => s }) }, /must set `usesContext`/],
+    [{ machine: () => Object.assign(new Store(), { usesContext: 0 }) }, /must be true or false/],
     [{ commands: [] }, /options.commands/],
     [{ nodes: 10 }, /from 1 to 9/],
     [{ seeds: [3, 3] }, /options.seeds/],

@@ -93,7 +93,7 @@ test("without a lost node, a reader and a session with its token fail once, and 
   await Promise.all([reader.get("lost"), writer.get("later")]);
   const cookie = create(reader.token).token;
   assert.equal(cookie, reader.token);
-  // A client of an earlier release sends the marked tokens of reads as they are.
+  // A program that calls the HTTP API itself sends the marked tokens of reads as they are.
   assert.equal((await fetch(`${nodes[0].url}/objects/lost?after=${cookie}`)).status, 200);
   await nodes[0].stop();
   await nodes[1].start();

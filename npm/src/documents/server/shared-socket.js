@@ -104,8 +104,6 @@ export class SharedSocket {
     });
     this.#beginTrial();
     socket.requestReceipts(RECEIPT_BYTES);
-    // A client of 0.8.0 applies its window only from its first receipt.
-    socket.sendText(`${RECEIVED}0`);
     socket.sendText(`${HANDSHAKE}${handshakes.serverId} ${this.#ticket}`);
     socket.sendText(HELLO + Math.min(context.limits.documentsPerSocket, 2 ** 32 - 1));
   }

@@ -230,7 +230,8 @@ export class DirectoryLog {
 async function isMarkedClosed(directory, length) {
   const mark = await directory.read(CLOSED_FILE);
   if (mark?.length !== 0 || length === 0) return `${mark}` === `${length}`;
-  // A full disk took the file, but not its contents. Its time shows that no older release has written since.
+  // A full disk took the file, but not its contents. A power loss can undo the removal of a mark, so its time must
+  // show that nothing was written since.
   const timeOf = async (/** @type {string} */ file) => (await stat(join(directory.path, file))).mtimeMs;
   return (await timeOf(CLOSED_FILE)) >= (await timeOf(JOURNAL));
 }

@@ -29,7 +29,7 @@ import { Writer } from "./writer.js";
 /** The records of a document are merged when there are more than this, or when they outweigh it and are not small. */
 const MOST_RECORDS = 200;
 const SMALL_BYTES = 256 << 10;
-/** Tells the other stores of a name that it has new records. It is no number, so stores of 0.8.0 ignore it. */
+/** Tells the other stores of a name that it has new records. */
 const WRITTEN = "written";
 
 /**

@@ -20,7 +20,7 @@ import { CLOSE, REFUSED } from "./wire.js";
  * @property {() => void} leave
  */
 
-/** After a refusal, connections use sockets of their own for this long. The server may then have been upgraded. */
+/** After a refusal, connections use sockets of their own for this long. The server may then allow sharing. */
 const REFUSAL_MS = 60_000;
 
 /** By the class of the WebSocket, and then by the URL. @type {WeakMap<object, Map<string, SharedSocket>>} */

@@ -1,7 +1,6 @@
 // What a node and `checkMachine` ask of a state machine, and how both encode and execute a command.
 
 import { QuorateError } from "../../shared/error.js";
-import { hasDefaultParameter } from "./default-parameter.js";
 import { isManaged, requireState } from "./state.js";
 
 /**
@@ -43,7 +42,7 @@ import { isManaged, requireState } from "./state.js";
  *   a command, throw deterministically before you change the state. If your storage fails, throw a `QuorateError`
  *   with the code `storage-failed`, which stops this node.
  * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. It does by default.
- *   You must set this if the second parameter has a default value.
+ *   Set it to `false` if the second parameter must keep its default value.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
  * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot. It may be asynchronous.
  */
@@ -190,8 +189,8 @@ export function failure(error, executed) {
 }
 
 /**
- * Returns what Quorate 0.8.0 answers with a value that JSON cannot hold. Nodes compare this text, or a rolling upgrade
- * would look like a divergence.
+ * Returns what nodes compare for a result that JSON cannot hold. Quorate 0.9.0 sends the digest of this text, so with
+ * any other, a rolling upgrade would look like a divergence.
  *
  * @param {unknown} value
  */
@@ -211,14 +210,10 @@ export function requireMachine(machine, name) {
   const other = missing === "snapshot" ? ", or keep all of its data in an object `state`" : "";
   if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\`${other}`);
   if (isManaged(Object(machine))) requireState(Object(machine));
-  const { apply, usesContext } = Object(machine);
-  if (typeof usesContext !== "boolean" && hasDefaultParameter(apply)) {
-    throw new QuorateError(
-      "bad-argument",
-      `${name} must set \`usesContext\`, because the second parameter of its \`apply\` has a default value. ` +
-        "Set it to true to pass the context there, or to false to keep the default. " +
-        "If the group has run with Quorate 0.7.0, choose what its warning reported, or the nodes will diverge.",
-    );
+  // A value such as 0 would be taken for `true`.
+  const { usesContext = true } = Object(machine);
+  if (typeof usesContext !== "boolean") {
+    throw new QuorateError("bad-argument", `\`usesContext\` of ${name} must be true or false`);
   }
 }
 

@@ -1,4 +1,4 @@
-// Random histories shared with the last two releases, whose packages are not part of the repository.
+// Random histories shared with the last release, whose package is not part of the repository.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -15,7 +15,7 @@ import { Network, generator, send } from "../replicas.js";
 
 await init();
 const peers = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers");
-const packages = ["quorate-3706e79a.tgz", "quorate-40450d59.tgz"].filter((file) => existsSync(join(peers, file)));
+const packages = ["quorate-40450d59.tgz"].filter((file) => existsSync(join(peers, file)));
 if (packages.length === 0) test("released packages", { skip: "../shared/compat/peers is missing" });
 const seeds = 10 * Number(process.env.QUORATE_EFFORT ?? 5);
 

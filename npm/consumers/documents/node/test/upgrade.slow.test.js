@@ -18,7 +18,7 @@ import { TOKEN, defer, scratch, until } from "../hosts.js";
 import { Postgres } from "../postgres.js";
 import { proxy } from "../proxy.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
 const OPTIONS = { skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 /** How many edits are acknowledged between two steps. */
 const EDITS = 100;

@@ -151,27 +151,21 @@ test("a node warns before its certificate expires", LIMIT, async (t) => {
   await nodes.warning(/expires in 48 hours/);
 });
 
-test("a second parameter of `apply` with a default needs `usesContext`", LIMIT, async (t) => {
-  const state = { count: 7 };
+test("a `usesContext` that is not a boolean is refused", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1);
   await nodes.all[0].close();
-  for (const apply of [
-    (_, s = state) => s.count,
-    ({ a = 1, b = 2 }, factor = 2) => (a + b) * factor,
-    (_, context = {}) => context.position,
-    (_, { position } = {}) => position,
-    (_ /* ) */, s = state) => s.count,
-  ]) {
-    const opened = nodes.open(1, { machine: { ...counter(), apply } });
-    await assert.rejects(opened, { code: "bad-argument", message: /must set `usesContext`/ });
+  for (const usesContext of [0, null, "false"]) {
+    const opened = nodes.open(1, { machine: { ...counter(), usesContext } });
+    await assert.rejects(opened, { code: "bad-argument", message: /`usesContext` .* must be true or false/ });
   }
 });
 
-test("`usesContext` decides whatever the source of `apply` says", LIMIT, async (t) => {
+test("`apply` gets the context unless `usesContext` is false", LIMIT, async (t) => {
   const state = { position: 7, count: 7 };
   for (const [usesContext, apply, expected] of [
     [false, (_, player = state) => player.position, 7],
     [true, (_, s = state) => s.count ?? 0, 0],
+    [undefined, (_, context = state) => context.position, 0],
     [undefined, (...all) => all[1].position, 0],
     [undefined, ({ a = 1, b = 2 }) => a + b, 3],
     [undefined, (_, { position }, offset = 1) => position + offset, 1],

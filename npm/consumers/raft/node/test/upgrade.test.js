@@ -15,7 +15,7 @@ import { Load } from "../load.js";
 import { counter } from "../nodes.js";
 import { Bus, startHost } from "../ports.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
 const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const OPTIONS = { electionTimeout: 300_000, snapshotBytes: 20_000 };
 /** How many writes are answered between two steps. */
@@ -23,7 +23,7 @@ const WRITES = 60;
 /** A member runs this release unless it has the option `release`. */
 const CURRENT = {};
 
-/** Returns the option with which a member runs 0.8.0. */
+/** Returns the option with which a member runs 0.9.0. */
 function unpack(t) {
   // The release must be able to import `ws`.
   const dir = mkdtempSync(join(fileURLToPath(new URL("..", import.meta.url)), "release-"));
@@ -79,7 +79,7 @@ test("a group that grew from one founder with a version is upgraded, and keeps t
   }
 });
 
-test("hosts of both releases share a channel, and agree on a result that only one returns", LIMIT, async (t) => {
+test("hosts of both releases share a channel, and agree on a result that JSON cannot hold", LIMIT, async (t) => {
   const old = await import(new URL("../browser/index-node.js", unpack(t).release));
   await old.init();
   for (const releases of [[old, current, current], [current, old, old], [old, current, old]]) {
@@ -91,9 +91,8 @@ test("hosts of both releases share a channel, and agree on a result that only on
       return startHost(t, how, { ...options, ...(storage && { storage }) }, release);
     }
     const hosts = await Promise.all(members.map((id) => start("create", id)));
-    for (const [at, release] of releases.entries()) {
-      const answer = await hosts[at].propose("set").catch(({ code }) => code);
-      assert.deepEqual(answer, release === old ? {} : "bad-result");
+    for (const at of releases.keys()) {
+      await assert.rejects(hosts[at].propose("set"), { code: "bad-result" });
       await hosts[at].checkpoint();
       await hosts[at].close();
       hosts[at] = await start("open", at + 1, hosts[at].storage);

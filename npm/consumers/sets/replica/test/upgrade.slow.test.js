@@ -1,4 +1,4 @@
-// A group of the last release, which is not part of the repository, is upgraded while all of its members edit.
+// A group of the last release, which is not part of the repository, is upgraded and rolled back while all of its members edit.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -11,7 +11,7 @@ import * as current from "quorate/replica";
 
 import { SEEDS, directory, seeded } from "../support.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
 const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const IDS = [1, 2, 3];
 const STEP_MICROS = 50_000;
@@ -22,8 +22,6 @@ const PADDING = "-".repeat(300);
 class Group {
   /** Each tag is added once, so the group must end with those that were added and not removed. */
   expected = new Set();
-  /** The messages that a member of the other release has refused. */
-  refused = 0;
   #members = new Map();
   #network = [];
   #now = 1_800_000_000_000_000;
@@ -37,25 +35,24 @@ class Group {
     return join(this.path, `${id}.tags`);
   }
 
-  /** Restarts a member from its file. The changelog's step is to pass `group`. */
+  /** Restarts a member from its file. */
   start(id, release) {
     const saved = existsSync(this.file(id)) ? { saved: readFileSync(this.file(id)) } : {};
-    const name = release === current ? { group: "mail" } : {};
-    const options = { ...this.options, ...saved, ...name, node: id, members: IDS };
+    const options = { ...this.options, ...saved, group: "mail", node: id, members: IDS };
     const replica = new release.TagReplica(options, this.#now);
-    this.#members.get(id)?.replica.free();
-    this.#members.set(id, { replica, release });
+    this.#members.get(id)?.free();
+    this.#members.set(id, replica);
     this.#step(id, { do: "tick" });
   }
 
   /** Returns a member's tags, each as `OBJECT/TAG`. */
   tagsOf(id) {
-    const { replica } = this.#members.get(id);
+    const replica = this.#members.get(id);
     return new Set(replica.objects().flatMap((object) => replica.of(object).map((tag) => `${object}/${tag}`)));
   }
 
   edit(id, method, name) {
-    this.#members.get(id).replica[method](...name.split("/"));
+    this.#members.get(id)[method](...name.split("/"));
     this.#step(id, { do: "tick" });
   }
 
@@ -67,7 +64,7 @@ class Group {
         this.edit(id, "add", added);
         this.expected.add(added);
         const object = `mail-${this.random(20)}`;
-        const tags = this.#members.get(id).replica.of(object);
+        const tags = this.#members.get(id).of(object);
         const tag = tags[this.random(2 * tags.length)];
         if (!tag) continue;
         this.edit(id, "remove", `${object}/${tag}`);
@@ -82,7 +79,7 @@ class Group {
   }
 
   assertConverged() {
-    for (const [id, { replica }] of this.#members) {
+    for (const [id, replica] of this.#members) {
       assert.deepEqual(this.tagsOf(id), this.expected);
       assert.equal(replica.stability().tombstones, 0);
     }
@@ -93,30 +90,22 @@ class Group {
     for (const id of IDS) this.#step(id, { do: "tick" });
     const messages = this.#network.splice(0);
     while (messages.length > 0) {
-      const [message] = messages.splice(this.random(messages.length), 1);
-      if (this.random(100) >= lossPercent) this.#deliver(message);
+      const [{ from, to, bytes }] = messages.splice(this.random(messages.length), 1);
+      if (this.random(100) >= lossPercent) this.#step(to, { do: "receive", from, bytes });
     }
   }
 
-  #deliver({ from, to, bytes, release }) {
-    const receive = () => this.#step(to, { do: "receive", from, bytes });
-    if (release === this.#members.get(to).release) return receive();
-    assert.throws(receive, { code: "bad-bytes" });
-    this.refused++;
-  }
-
   #step(id, input) {
-    const { replica, release } = this.#members.get(id);
-    const { send, persist, alarm } = replica.step(input, this.#now);
+    const { send, persist, alarm } = this.#members.get(id).step(input, this.#now);
     assert.ok(!alarm, alarm);
-    this.#network.push(...send.map(({ to, bytes }) => ({ from: id, to, bytes, release })));
+    this.#network.push(...send.map(({ to, bytes }) => ({ from: id, to, bytes })));
     if (!persist) return;
     (persist.replaces ? writeFileSync : appendFileSync)(this.file(id), persist.bytes);
     this.#step(id, { do: "persisted", io: persist.io });
   }
 }
 
-/** Returns 0.8.0, and a group that has run it for a while. */
+/** Returns 0.9.0, and a group that has run it for a while. */
 async function startReleased(t, seed, options) {
   const { path, remove } = await directory();
   t.after(remove);
@@ -131,64 +120,19 @@ async function startReleased(t, seed, options) {
 
 // With the low limit, each release prunes tombstones that the members of the other have not seen.
 for (const options of [{}, { maxTombstones: 8 }]) {
-  test(`an upgrade of one member at a time keeps every edit, with ${JSON.stringify(options)}`, LIMIT, async (t) => {
+  test(`an upgrade and a rollback keep every edit, with ${JSON.stringify(options)}`, LIMIT, async (t) => {
     for (const seed of SEEDS) {
-      const { group } = await startReleased(t, seed, options);
-      for (const name of ["both/kept", "both/removed"]) group.edit(1, "add", name);
-      group.settle();
-      group.work(5);
-      for (const id of IDS) {
-        group.start(id, current);
-        if (id === 1) {
-          // An addition of the old release wins over a concurrent removal of the new one.
-          for (const name of ["both/kept", "both/removed"]) group.edit(1, "remove", name);
-          group.edit(3, "add", "both/kept");
-          group.expected.add("both/kept");
+      const { old, group } = await startReleased(t, seed, options);
+      for (const release of [current, old]) {
+        for (const id of IDS) {
+          group.start(id, release);
+          group.work(30);
+          // A mixed group must converge too, without waiting for the last member's turn.
+          group.settle();
+          group.assertConverged();
+          group.work(5);
         }
-        group.work(60);
       }
-      group.settle();
-      group.assertConverged();
-      assert.ok(group.refused > 0);
-
-      for (const id of IDS) group.start(id, current);
-      for (const id of IDS) assert.deepEqual(group.tagsOf(id), group.expected);
     }
   });
 }
-
-test("the last release refuses an upgraded file, and takes its tags as new additions", LIMIT, async (t) => {
-  const { old, group } = await startReleased(t, 1, {});
-  for (const id of IDS) group.start(id, current);
-  // The first step has named the file, also without an edit.
-  assert.throws(() => group.start(1, old), { code: "bad-bytes" });
-  group.work(60);
-  group.settle();
-  for (const id of IDS) assert.throws(() => group.start(id, old), { code: "bad-bytes" });
-
-  const tags = group.tagsOf(1);
-  for (const id of IDS) {
-    writeFileSync(group.file(id), "");
-    group.start(id, old);
-  }
-  for (const name of tags) group.edit(1, "add", name);
-  group.work(20);
-  group.settle();
-  group.assertConverged();
-});
-
-test("a member goes back to its file from before the upgrade, and loses only its own later edits", LIMIT, async (t) => {
-  const { old, group } = await startReleased(t, 1, {});
-  const backup = readFileSync(group.file(1));
-  group.start(1, current);
-  group.edit(1, "add", "later/lost");
-  group.edit(2, "add", "later/kept");
-  group.expected.add("later/kept");
-  group.settle();
-
-  writeFileSync(group.file(1), backup);
-  group.start(1, old);
-  group.work(20);
-  group.settle();
-  group.assertConverged();
-});

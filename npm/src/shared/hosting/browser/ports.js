@@ -36,7 +36,7 @@ const PAUSE = 200;
  *   need different names.
  */
 /**
- * `recipient` and `disk` name the receiver. The first `hello` has neither, and Quorate 0.8.0 sends no `disk`.
+ * `recipient` and `disk` name the receiver. The first `hello` has neither.
  *
  * @typedef {Body & { protocol: string, from: Identity, recipient?: number, disk?: string, token?: number }} Message
  */
@@ -96,7 +96,7 @@ export class PortTransport {
     refuse(this.#host, "this PortTransport belongs to another host: create one for each");
     /** @type {Owner} */
     const host = (this.#host = { own, accept, releases: [] });
-    // The name is part of the protocol, so that unnamed members of Quorate 0.8.0 also ignore a named group.
+    // The name is part of the protocol, so that a member ignores the messages of other groups.
     this.#protocol = `quorate-${own.service ?? "raft/1"}${this.#group && ` ${this.#group}`}`;
     try {
       for (const [port, detachers] of this.#ports) detachers.push(takeSeat(port, this.#group, own));
