@@ -17,7 +17,7 @@ import { ServerLink } from "./server-link.js";
  * @typedef {object} Context
  * @property {import("./rooms.js").Rooms} rooms
  * @property {import("./budget.js").Budget} budget
- * @property {import("./seats.js").Seating} seats
+ * @property {import("./client-limit.js").Admission} clientLimit
  * @property {{ option: string, check: ReturnType<typeof import("./access.js").authorizerOf> }} authorizer
  * @property {Required<import("./options.js").Limits>} limits
  * @property {import("./metrics.js").Metrics} [metrics]
@@ -105,11 +105,11 @@ export class Client {
       flooded: () => this.#expel(CLOSE.rateLimited, "the client sends too fast; see limits.messagesPerSecond"),
       closed: () => {
         this.#isGone = true;
-        context.seats.leave(this);
+        context.clientLimit.remove(this);
         void this.#leave();
       },
     });
-    context.seats.wait(this);
+    context.clientLimit.addPending(this);
   }
 
   /** Who the client is, while it is admitted. */
@@ -170,7 +170,7 @@ export class Client {
     } else {
       clearTimeout(this.#tokenTimer);
       this.#hasToken = true;
-      this.#context.seats.check(this);
+      this.#context.clientLimit.beginCheck(this);
       this.#socket.hold();
       void this.#admit(`${message}`);
     }
@@ -190,7 +190,7 @@ export class Client {
     const access = grant.access === "write" ? "write" : "read";
     this.#info = Object.freeze({ ...this.#info, user: grant.user, access });
     for (const selector of this.#revocations.splice(0)) this.revoke(selector);
-    if (!this.#isRefused && !this.#context.seats.take(this)) {
+    if (!this.#isRefused && !this.#context.clientLimit.admit(this)) {
       this.#refuse(CLOSE.overloaded, "there are too many clients; see limits.clients");
     }
     this.#socket.admit();
@@ -355,7 +355,7 @@ export class Client {
     if (this.#isRefused) return;
     this.#isRefused = true;
     this.#socket.close(code, reason);
-    this.#context.seats.dismiss(this);
+    this.#context.clientLimit.refuse(this);
     if (!this.#link && !this.#isGone) this.#context.report({ type: "refused", ...this.#info, code, reason });
     void this.#leave({ code, reason });
   }

@@ -23,7 +23,7 @@ import { openStorage } from "./open-storage.js";
 import { checkFollowArguments, checkFollowerName, checkOptions, checkSelector, withDefaults } from "./options.js";
 import { Origins } from "./origins.js";
 import { Rooms } from "./rooms.js";
-import { Seats } from "./seats.js";
+import { ClientLimit } from "./client-limit.js";
 import { SharedSocket } from "./shared-socket.js";
 import { BEAT_MS, Socket } from "./socket.js";
 import { shareUpgrades } from "./upgrades.js";
@@ -134,7 +134,8 @@ class DocumentServer {
       if (onEvent) notify(onEvent, event);
     };
     const authorizer = { option: options.authorize ? "authorize" : "token", check: authorizerOf(options) };
-    this.#context = { rooms, budget, seats: new Seats(limits.clients), authorizer, limits, metrics, report, warn };
+    const clientLimit = new ClientLimit(limits.clients);
+    this.#context = { rooms, budget, clientLimit, authorizer, limits, metrics, report, warn };
     this.#http = ownHttp ?? server;
     this.#ownHttp = ownHttp;
     this.#storage = storage;
@@ -349,8 +350,8 @@ class DocumentServer {
       handshake,
       handshakes: this.#handshakes,
       // The router refuses the segments "." and ".." in every spelling, so a channel stays below the socket's path.
-      welcome: (channel, path, latest, seats) =>
-        this.#welcome(channel, { ...latest, url: prefix + path }, { ...this.#context, seats }),
+      welcome: (channel, path, latest, clientLimit) =>
+        this.#welcome(channel, { ...latest, url: prefix + path }, { ...this.#context, clientLimit }),
     });
     this.#sharedSockets.add(shared);
     return () => void this.#sharedSockets.delete(shared);

@@ -1,6 +1,6 @@
 // The server's end of a socket that carries a channel for each of several documents.
 //
-// The socket is one client for `limits.clients`. It has a seat while at least one of its channels is admitted.
+// The socket is one client for `limits.clients`. It counts as admitted while at least one of its channels is admitted.
 
 import { randomUUID } from "node:crypto";
 
@@ -27,13 +27,13 @@ import { Channel } from "./channel.js";
 import { UNADMITTED_BYTES } from "./socket.js";
 
 /** @typedef {import("./handshakes.js").Handshake} Handshake */
-/** @typedef {import("./seats.js").Guest} Guest */
-/** @typedef {import("./seats.js").Seating} Seating */
+/** @typedef {import("./client-limit.js").Connection} Connection */
+/** @typedef {import("./client-limit.js").Admission} Admission */
 
 /**
  * Creates the client of a channel. Returns a function to call after the channel's last event.
  *
- * @typedef {(channel: Channel, path: string, handshake: Handshake, seats: Seating) => () => void} Welcome
+ * @typedef {(channel: Channel, path: string, handshake: Handshake, clientLimit: Admission) => () => void} Welcome
  */
 
 /** While more than this waits for the processor, the socket is not read. One channel cannot reach it. */
@@ -68,10 +68,10 @@ export class SharedSocket {
   #blocked = new Set();
   #queued = { held: 0, runnable: 0 };
   #unreadReplyBytes = 0;
-  /** The channels' clients, by the progress of their tokens. @type {Record<"checked" | "admitted", Set<Guest>>} */
-  #guests = { checked: new Set(), admitted: new Set() };
+  /** The channels' clients, by their state. @type {Record<"checking" | "admitted", Set<Connection>>} */
+  #clients = { checking: new Set(), admitted: new Set() };
   /**
-   * What the socket has used since it last had a seat. After `isSpent`, it opens no more channels.
+   * What the socket has used while it is pending. After `isSpent`, it opens no more channels.
    *
    * @type {{ channels: number, bytes: number, isSpent: boolean, timer: ReturnType<typeof setTimeout> } | undefined}
    */
@@ -108,7 +108,7 @@ export class SharedSocket {
     socket.sendText(HELLO + Math.min(context.limits.documentsPerSocket, 2 ** 32 - 1));
   }
 
-  /** Drops a socket without a seat, to make room for a newer one. */
+  /** Drops a pending socket, to make room for a newer one. */
   evict() {
     this.#socket.close(CLOSE.overloaded, "too many connections are waiting to be admitted");
     this.#socket.terminate();
@@ -125,25 +125,25 @@ export class SharedSocket {
     this.#socket.close(CLOSE.shuttingDown, "the server is shutting down");
   }
 
-  /** What the clients of the channels use in place of the server's seats. @type {Seating} */
-  #seats = {
-    wait() {},
-    check: (guest) => {
-      this.#guests.checked.add(guest);
-      this.#context.seats.check(this);
+  /** What the clients of the channels use in place of the server's `ClientLimit`. @type {Admission} */
+  #clientLimit = {
+    addPending() {},
+    beginCheck: (client) => {
+      this.#clients.checking.add(client);
+      this.#context.clientLimit.beginCheck(this);
     },
-    take: (guest) => {
-      if (this.#trial && !this.#takeSeat()) return false;
-      this.#guests.checked.delete(guest);
-      this.#guests.admitted.add(guest);
+    admit: (client) => {
+      if (this.#trial && !this.#admit()) return false;
+      this.#clients.checking.delete(client);
+      this.#clients.admitted.add(client);
       return true;
     },
-    dismiss: (guest) => this.#remove(guest),
-    leave: (guest) => this.#remove(guest),
+    refuse: (client) => this.#remove(client),
+    remove: (client) => this.#remove(client),
   };
 
-  #takeSeat() {
-    if (!this.#context.seats.take(this)) return false;
+  #admit() {
+    if (!this.#context.clientLimit.admit(this)) return false;
     clearTimeout(this.#trial?.timer);
     this.#trial = undefined;
     this.#socket.admit();
@@ -151,22 +151,22 @@ export class SharedSocket {
     return true;
   }
 
-  /** @param {Guest} guest */
-  #remove(guest) {
-    this.#guests.checked.delete(guest);
-    if (this.#guests.admitted.delete(guest) && this.#guests.admitted.size === 0 && !this.#isGone) {
+  /** @param {Connection} client */
+  #remove(client) {
+    this.#clients.checking.delete(client);
+    if (this.#clients.admitted.delete(client) && this.#clients.admitted.size === 0 && !this.#isGone) {
       this.#socket.dismiss(IN_FLIGHT_BYTES);
       this.#beginTrial();
     }
     this.#reviewTrial();
   }
 
-  /** Without a seat, the socket has the time, the bytes and the place in the lobby of any client without a token. */
+  /** Until a channel is admitted, the socket is pending, with the limits of any client without a token. */
   #beginTrial() {
     const timer = setTimeout(() => this.#spendTrial(), TOKEN_MS);
     this.#trial = { channels: 0, bytes: 0, isSpent: false, timer };
-    this.#context.seats.wait(this);
-    if (this.#guests.checked.size > 0) this.#context.seats.check(this);
+    this.#context.clientLimit.addPending(this);
+    if (this.#clients.checking.size > 0) this.#context.clientLimit.beginCheck(this);
   }
 
   #spendTrial() {
@@ -175,7 +175,7 @@ export class SharedSocket {
   }
 
   #reviewTrial() {
-    if (this.#trial?.isSpent && this.#guests.checked.size === 0) {
+    if (this.#trial?.isSpent && this.#clients.checking.size === 0) {
       this.#socket.close(CLOSE.noToken, "the shared socket has no document with an accepted token");
     } else {
       this.#updateHold();
@@ -184,8 +184,9 @@ export class SharedSocket {
 
   #updateHold() {
     // `Socket` would end the connection at the whole limit, although one of the tokens may be about to be accepted.
-    const awaitsSeat = (this.#trial?.bytes ?? 0) > UNADMITTED_BYTES / 4 && this.#guests.checked.size > 0;
-    const isHeld = !this.#isStopping && this.#socket.isOpen && (awaitsSeat || this.#queued.runnable > RUNNABLE_BYTES);
+    const awaitsAdmission = (this.#trial?.bytes ?? 0) > UNADMITTED_BYTES / 4 && this.#clients.checking.size > 0;
+    const isBacklogged = this.#queued.runnable > RUNNABLE_BYTES;
+    const isHeld = !this.#isStopping && this.#socket.isOpen && (awaitsAdmission || isBacklogged);
     if (isHeld === this.#isHeld) return;
     this.#isHeld = isHeld;
     if (isHeld) this.#socket.hold();
@@ -279,7 +280,7 @@ export class SharedSocket {
       this.#context.limits.messagesPerSecond,
     );
     this.#channels.set(number, channel);
-    ended = this.#welcome(channel, path, handshake, this.#seats);
+    ended = this.#welcome(channel, path, handshake, this.#clientLimit);
   }
 
   /** @returns {[code: number, reason: string] | undefined} */
@@ -288,7 +289,7 @@ export class SharedSocket {
     if (this.#channels.size >= this.#context.limits.documentsPerSocket) return [CLOSE.overloaded, TOO_MANY];
     // Otherwise one connection could try any number of tokens.
     if (this.#trial && ++this.#trial.channels > MOST_OPENING) this.#spendTrial();
-    if (this.#trial?.isSpent || this.#channels.size - this.#guests.admitted.size >= MOST_OPENING) {
+    if (this.#trial?.isSpent || this.#channels.size - this.#clients.admitted.size >= MOST_OPENING) {
       return [CLOSE.overloaded, "too many documents of the shared socket have no accepted token yet"];
     }
     return undefined;
@@ -331,7 +332,7 @@ export class SharedSocket {
     this.#isGone = true;
     this.#handshakes.withdraw(this.#ticket);
     clearTimeout(this.#trial?.timer);
-    this.#context.seats.leave(this);
+    this.#context.clientLimit.remove(this);
     this.#channels.forEach((channel) => channel.leave());
   }
 }

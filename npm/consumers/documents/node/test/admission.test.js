@@ -150,7 +150,7 @@ test("a client that sends no sync request does not keep others from creating the
   assert.equal(await silent.closed, 1001);
 });
 
-test("connections without an accepted token take no seats", async (t) => {
+test("connections without an accepted token do not count as clients", async (t) => {
   const checks = new Recorder();
   const authorize = ({ token }) => (token === "slow" ? new Promise(checks.add) : token === TOKEN ? "write" : "none");
   const server = await serve(t, { authorize, limits: { clients: 1 } });
@@ -165,13 +165,13 @@ test("connections without an accepted token take no seats", async (t) => {
   checks.all[0]("none");
 });
 
-test("a full lobby drops its oldest connection without a token", async () => {
-  const { Seats } = await import(new URL("seats.js", import.meta.resolve("quorate/server")));
-  const [seats, evicted] = [new Seats(1), []];
+test("at the limit of pending connections, the oldest one without a token is dropped", async () => {
+  const { ClientLimit } = await import(new URL("client-limit.js", import.meta.resolve("quorate/server")));
+  const [clientLimit, evicted] = [new ClientLimit(1), []];
   for (let number = 0; number < 1_002; number++) {
-    const guest = { evict: () => evicted.push(number) };
-    seats.wait(guest);
-    if (number === 0) seats.check(guest);
+    const client = { evict: () => evicted.push(number) };
+    clientLimit.addPending(client);
+    if (number === 0) clientLimit.beginCheck(client);
   }
   assert.deepEqual(evicted, [1, 2]);
 });

@@ -34,7 +34,7 @@ const names = (count) => Array.from({ length: count }, (_, n) => `team/${n}`);
 const allSynced = (clients) => Promise.all(clients.map(({ connection }) => connection.synced));
 const assertUnharmed = (client) => assert.deepEqual(client.statuses.all, ["connecting", "open"]);
 
-test("300 documents take one socket and one seat, and open in order, at most 64 at a time", async (t) => {
+test("300 documents take one socket, count as one client, and open in order, at most 64 at a time", async (t) => {
   const asked = [];
   let [waiting, most] = [0, 0];
   const authorize = async ({ name }) => {
@@ -99,7 +99,7 @@ test("a quick refusal among slow checks gives no later document an error", async
   others.forEach(assertUnharmed);
 });
 
-test("a document syncs behind more refused ones than a socket may try without a seat, and with long tokens", async (t) => {
+test("a document syncs behind more refused ones than a pending socket may try, and with long tokens", async (t) => {
   const server = await serveShared(t, { authorize: ({ name }) => (name === "team/149" ? "write" : "none") });
   const { options } = page(server);
   const token = () => "t".repeat(8_000);

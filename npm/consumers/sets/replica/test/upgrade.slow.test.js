@@ -1,4 +1,4 @@
-// A group of the last release, which is not part of the repository, is upgraded and rolled back while all of its members edit.
+// A group of the last release, which is not part of the repository, is upgraded and rolled back under load.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

@@ -13,7 +13,7 @@
 import { refuse } from "../checks.js";
 import { hasLocks, takeLock, watchLock } from "./locks.js";
 import { PortLink } from "./port-link.js";
-import { lockSeat, takeSeat } from "./seats.js";
+import { lockId, reserveId } from "./member-ids.js";
 
 /** The time until a closed link is opened again, in milliseconds. A refused peer must not keep both ends busy. */
 const PAUSE = 200;
@@ -80,7 +80,7 @@ export class PortTransport {
     const isPort = typeof port?.postMessage === "function" && typeof port.addEventListener === "function";
     refuse(!isPort, "each port of a PortTransport must be a MessagePort, a BroadcastChannel or a Worker");
     if (this.#ports.has(port)) return;
-    this.#ports.set(port, this.#host ? [takeSeat(port, this.#group, this.#host.own)] : []);
+    this.#ports.set(port, this.#host ? [reserveId(port, this.#group, this.#host.own)] : []);
     if (this.#host?.isListening) this.#listen(port);
   }
 
@@ -99,8 +99,8 @@ export class PortTransport {
     // The name is part of the protocol, so that a member ignores the messages of other groups.
     this.#protocol = `quorate-${own.service ?? "raft/1"}${this.#group && ` ${this.#group}`}`;
     try {
-      for (const [port, detachers] of this.#ports) detachers.push(takeSeat(port, this.#group, own));
-      for (const port of this.#ports.keys()) host.releases.push(await lockSeat(port, this.#group, own));
+      for (const [port, detachers] of this.#ports) detachers.push(reserveId(port, this.#group, own));
+      for (const port of this.#ports.keys()) host.releases.push(await lockId(port, this.#group, own));
       const lock = `quorate-running:${nameOf(own)}/${Math.random()}`;
       const release = hasLocks() && (await takeLock(lock).catch(() => undefined));
       if (release) [host.lock, host.releases] = [lock, [...host.releases, release]];
