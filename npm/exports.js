@@ -3,7 +3,8 @@
 
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import ts from "typescript";
+import { getCombinedModifierFlags } from "typescript/ast/utils";
+import { API, ModifierFlags, ModuleKind, SymbolFlags } from "typescript/sync";
 
 const folder = resolve(process.argv[2]);
 const { exports, bin } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
@@ -15,28 +16,29 @@ function declarationsOf(target) {
 }
 
 const files = Object.values(exports).map(declarationsOf).filter(Boolean);
-const program = ts.createProgram(files, { module: ts.ModuleKind.NodeNext, lib: ["lib.esnext.d.ts"], types: [] });
-const checker = program.getTypeChecker();
+const compiler = new API();
+const program = compiler.createProgram(files, { module: ModuleKind.NodeNext, lib: ["lib.esnext.d.ts"], types: [] });
+const { checker } = program.getProject();
 
 /** Whether the package declares a member, and for its users. */
 const isPublic = (member) =>
   !/^(#|__)/.test(member.name) &&
-  member.declarations?.some(
+  member.declarations.some(
     (it) =>
-      it.getSourceFile().fileName.startsWith(join(folder, "dist")) &&
-      !(ts.getCombinedModifierFlags(it) & ts.ModifierFlags.NonPublicAccessibilityModifier),
+      it.path.startsWith(join(folder, "dist")) &&
+      !(getCombinedModifierFlags(it.resolve()) & ModifierFlags.NonPublicAccessibilityModifier),
   );
 
 /** The properties of a type or of each of its alternatives, and the alternatives that are strings. */
 function membersOf(type) {
-  if (type.isUnion()) return type.types.flatMap(membersOf);
-  if (type.isStringLiteral()) return [JSON.stringify(type.value)];
+  if (type.isUnionType()) return type.getTypes().flatMap(membersOf);
+  if (type.isStringLiteralType()) return [JSON.stringify(type.value)];
   return type.getProperties().flatMap((member) => (isPublic(member) ? [member.name] : []));
 }
 
 function describe(exported) {
-  const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-  const [isValue, isType] = [symbol.flags & ts.SymbolFlags.Value, symbol.flags & ts.SymbolFlags.Type];
+  const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+  const [isValue, isType] = [symbol.flags & SymbolFlags.Value, symbol.flags & SymbolFlags.Type];
   const members = [
     ...(isValue ? membersOf(checker.getTypeOfSymbol(symbol)).map((name) => `static ${name}`) : []),
     ...(isType ? membersOf(checker.getDeclaredTypeOfSymbol(symbol)) : []),
@@ -54,3 +56,4 @@ for (const entry of Object.keys(exports).sort()) {
     console.log(`${specifier} ${symbol.name}\n    ${describe(symbol)}`);
   }
 }
+compiler.close();

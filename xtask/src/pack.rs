@@ -149,7 +149,7 @@ pub(crate) const LOW_MEMORY: &str = "--low-memory-unused";
 
 /// The generated types name `Symbol.dispose`; without this line a consumer whose `lib` is older
 /// than that gets an error in our file.
-const DISPOSABLE: &str = "/// <reference path=\"./disposable.d.ts\" />\n";
+const DISPOSABLE: &str = "/// <reference lib=\"esnext.disposable\" />\n";
 
 /// Where the generated types begin to say how the module is loaded, in names that only the DOM has.
 const LOADING: &str = "export type InitInput";
@@ -392,13 +392,11 @@ fn write_types(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
 fn declare(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     process::run(
         tools
-            .command("npx")
-            .args(["--no-install", "tsc", "--project", "."])
+            .command("node")
+            .arg("declarations.js")
             .args((profile == Profile::Release).then_some("--noCheck"))
             .current_dir(workspace.path("npm")),
-    )?;
-    let mut node = tools.command("node");
-    process::run(node.arg("namespaces.js").current_dir(workspace.path("npm")))
+    )
 }
 
 /// Copies the hand-written scripts and types, folder by folder; one that would replace a generated file

@@ -24,14 +24,14 @@ import { checkCount, checkFunction, checkRecord, checkString } from "./values.js
  * @extends {Container<string, TextDelta>}
  */
 export class SharedText extends Container {
-  /** @override */
+  /** Returns the text without its formatting. @override */
   toJSON = () => this.toString();
 
   get length() {
     return this.read(direct.length);
   }
 
-  /** @override */
+  /** Returns the text without its formatting. @override */
   toString() {
     const { session, address } = locate(this);
     return /** @type {string} */ (session.peek(address) ?? session.state.text(address));

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
-// TypeScript 7 has no JavaScript API.
+// The descriptions and examples must also work in the oldest supported compiler.
 import ts from "typescript-5.9";
 
 import { complaints } from "../compile.js";
@@ -25,18 +25,15 @@ const program = ts.createProgram(
 );
 const checker = program.getTypeChecker();
 
-/** Every class, function and constant of every entry point. */
-const exported = declarations.flatMap(([entry, file]) =>
+/** Every export of every entry point. */
+const all = declarations.flatMap(([entry, file]) =>
   checker
     .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))
     .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
-    // An object of functions, such as `shared`, is declared as a namespace.
-    .flatMap((symbol) =>
-      symbol.flags === ts.SymbolFlags.ValueModule ? [symbol, ...checker.getExportsOfModule(symbol)] : symbol,
-    )
-    .filter((symbol) => symbol.flags & ts.SymbolFlags.Value)
     .map((symbol) => ({ entry, symbol, name: `${entry} ${symbol.name}` })),
 );
+/** The classes, functions and constants. */
+const exported = all.filter(({ symbol }) => symbol.flags & ts.SymbolFlags.Value);
 const kernelClasses = exported.filter(
   ({ entry, symbol }) => KERNELS.includes(entry) && symbol.flags & ts.SymbolFlags.Class,
 );
@@ -74,6 +71,16 @@ test("every exported class and function has a description", () => {
     exported.filter(({ symbol }) => !isDescribed(symbol)).map(({ name }) => name),
     [],
   );
+});
+
+test("types, overloads and the functions of `shared` keep their descriptions", () => {
+  const find = (name) => all.find((it) => it.name === name).symbol;
+  const membersOf = (name) => checker.getTypeOfSymbol(find(name));
+  assert.ok([find(". Change"), find(". TextDelta"), ...membersOf(". shared").getProperties()].every(isDescribed));
+  const open = checker.getTypeOfSymbol(membersOf("./raft/node RaftNode").getProperty("open"));
+  const [streaming, whole] = open.getCallSignatures().map((it) => it.getDocumentationComment(checker)[0].text);
+  assert.match(streaming, /streams its snapshots/);
+  assert.doesNotMatch(whole, /streams its snapshots/);
 });
 
 test("every class of the three kernels has an example, and each of its members a description", () => {

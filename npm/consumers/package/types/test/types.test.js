@@ -65,16 +65,15 @@ const library = `
     crdt.OrSet.decode(bytes), crdt.GCounter.decode(bytes), crdt.PnCounter.decode(bytes), crdt.LwwRegister.decode(bytes),
   ];
   export const helpers = shared;
-  export import text = shared.text;
   declare const once: <A extends unknown[], R>(call: (...all: A) => R) => (...all: A) => R;
   export const loaders = [once(init), once(crdt.init), once(raft.init)];
   export class Names extends OrSet { *[Symbol.iterator]() { yield* this.values(); } }
 `;
 
-/** Older compilers take most of the time, so only the full tier repeats a program with them. */
-const latestAnd = (older) => (Number(process.env.QUORATE_EFFORT) >= 100 ? [older, "typescript"] : ["typescript"]);
+/** The oldest supported compiler takes most of the time, so only the full tier repeats a program with it. */
+const compilers = Number(process.env.QUORATE_EFFORT) >= 100 ? ["typescript-5.9", "typescript"] : ["typescript"];
 
-for (const compiler of latestAnd("typescript-5.0")) {
+for (const compiler of compilers) {
   test(`${compiler}, without the DOM`, async () => {
     assert.ok(entries.length > 8);
     const anywhere = entries.filter((entry) => !forNode.includes(entry));
@@ -85,10 +84,7 @@ for (const compiler of latestAnd("typescript-5.0")) {
     const schema = importing(forEditors) + (await readFile("schema.mts", "utf8"));
     assert.equal(await complaints(compiler, schema, { types: [], lib: ["es2022", "dom"] }), "");
   });
-}
 
-// The types of Node need a later compiler than ours do.
-for (const compiler of latestAnd("typescript-5.9")) {
   test(`${compiler}, for a library`, async () => {
     const options = { noEmit: false, declaration: true, emitDeclarationOnly: true };
     assert.equal(await complaints(compiler, library, options), "");
@@ -194,10 +190,15 @@ test("a document is freed where its block ends", async () => {
   }
 });
 
-// Compilers before 7 have a way to find modules that knows no `exports`, and many programs ask for it.
-test("an old way to find modules", async () => {
-  const options = { types: ["node"], module: "commonjs", moduleResolution: "node" };
-  assert.equal(await complaints("typescript-5.9", importing(entries), options), "");
+test("an option may be `undefined`", async () => {
+  const options = `
+    import { Doc } from "quorate";
+    import { storeInBrowser } from "quorate/indexeddb";
+    const doc = new Doc();
+    doc.keepHistory({ depth: undefined });
+    await storeInBrowser(doc, "trip", { onError: undefined });
+  `;
+  assert.equal(await complaints("typescript", options), "");
 });
 
 test("a mistake is noticed", async () => {
