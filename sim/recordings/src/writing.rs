@@ -30,12 +30,20 @@ impl Writing {
             orders: Orders::new(),
             signs: Signs::default(),
             has_order: layout.form.is_some() || choices.dates.is_some(),
-            // Most such tables have only whole numbers, and would be read twice for nothing.
-            has_sign: has_commas || choices.decimal.is_some(),
+            has_sign: choices.decimal.is_some(),
         };
         for record in sample.records.iter().skip(layout.skipped) {
             evidence.see(&|column| Some(&record.get(column)?.text));
         }
+        // Tables with commas are usually English, but a German LibreOffice writes them too.
+        let mut times = sample.rows().filter_map(|row| row.get(layout.time));
+        let has_dotted_dates = times.any(|time| has_dotted_date(&time.text));
+        // Stored scenarios were recorded without the question.
+        let never_asks = choices.takes_first && !choices.strict;
+        let is_english =
+            |signs: Signs| has_commas && (never_asks || signs.look_english() && !has_dotted_dates);
+        // Most such tables have only whole numbers, and would be read twice for nothing.
+        evidence.has_sign |= is_english(evidence.signs);
         if !evidence.is_clear() && !sample.is_whole {
             let mut records = Records::of(source.rewound()?, &sample.splitting);
             while !evidence.is_clear()
@@ -49,14 +57,9 @@ impl Writing {
             (None, Some(order)) => TimeForm::Text(order),
             (None, None) => TimeForm::Text(evidence.orders.decide()?),
         };
-        // Tables with commas are usually English, but a German LibreOffice writes them too.
-        let mut times = sample.rows().filter_map(|row| row.get(layout.time));
-        let looks_english =
-            evidence.signs.look_english() && !times.any(|time| has_dotted_date(&time.text));
-        let is_english = has_commas && (looks_english || choices.takes_first && !choices.strict);
         let decimal = choices
             .decimal
-            .map_or_else(|| evidence.signs.decide(is_english), Ok)?;
+            .map_or_else(|| evidence.signs.decide(is_english(evidence.signs)), Ok)?;
         Ok(Self {
             splitting: sample.splitting.clone(),
             form,

@@ -1,7 +1,7 @@
 //! The manifests and policy files that the user has dropped. Their text stays in the worker.
 
 use std::cell::RefCell;
-use std::io::Read;
+use std::io::{self, Read};
 use std::rc::Rc;
 
 use quorate_advisor::study::{Manifest, Subject};
@@ -98,12 +98,7 @@ impl Manifests {
 
 impl Text {
     pub fn read(id: &FileId, file: &File) -> Option<Self> {
-        let source = GivenFile::new(file.clone().into()).ok();
-        let mut bytes = Vec::new();
-        source
-            .filter(|source| source.length() <= MAX_BYTES)?
-            .read_to_end(&mut bytes)
-            .ok()?;
+        let bytes = bytes_of(file)?;
         let encoding = Encoding::of(&bytes);
         Some(Self {
             id: id.clone(),
@@ -188,6 +183,25 @@ impl Text {
         };
         all.into_iter().map(import).collect()
     }
+}
+
+/// Why a file cannot be decoded, if it would otherwise be a manifest or a policy.
+pub fn encoding_error(file: &File) -> Option<io::Error> {
+    let bytes = bytes_of(file)?;
+    let error = decoded(&bytes).err()?;
+    quorate_manifests::recognize(&String::from_utf8_lossy(&bytes), NodeSize::default())
+        .map(|_| error)
+}
+
+/// Returns `None` if the file is too large for a manifest.
+fn bytes_of(file: &File) -> Option<Vec<u8>> {
+    let source = GivenFile::new(file.clone().into()).ok();
+    let mut bytes = Vec::new();
+    source
+        .filter(|source| source.length() <= MAX_BYTES)?
+        .read_to_end(&mut bytes)
+        .ok()?;
+    Some(bytes)
 }
 
 fn joined(first: &str, second: &str) -> String {

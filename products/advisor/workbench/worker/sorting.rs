@@ -3,7 +3,7 @@
 use web_sys::File;
 
 use super::Worker;
-use super::manifests::{Contents, Text};
+use super::manifests::{Contents, Text, encoding_error};
 use super::reader::Unread;
 use super::store::identify;
 use crate::intake::Dropped;
@@ -38,6 +38,10 @@ pub async fn sort(worker: &Worker, settings: &Settings, files: Vec<File>) -> Dro
                 workloads.push(text);
             }
             Some((Contents::Invalid(error), _)) => {
+                dropped.refusals.push(Problem::refusal(&id.name, &error));
+                continue;
+            }
+            None if let Some(error) = encoding_error(&file) => {
                 dropped.refusals.push(Problem::refusal(&id.name, &error));
                 continue;
             }
