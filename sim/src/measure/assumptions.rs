@@ -295,6 +295,13 @@ impl Facts<'_> {
             let shares: Vec<String> = counts.into_iter().zip(regions).map(share).collect();
             sentences.push(format!("The voters are {}.", listed(&shares)));
         }
+        if let Origin::Cluster(cluster) = &self.origin
+            && let Some(ping) = cluster.raised_ping().map(time)
+        {
+            sentences.push(format!(
+                "A ping time below {ping} counts as {ping}, the round trip within a region."
+            ));
+        }
         if is_built_in {
             let mut delays = Vec::new();
             for region in regions {

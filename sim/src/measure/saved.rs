@@ -68,7 +68,8 @@ impl Saved {
             }))
     }
 
-    /// Writes the file. The scenario of a description is that of the first row, which other programs can play.
+    /// Writes the file. The scenario of a description is that of the first row, which other programs can play. A
+    /// built-in example becomes an ordinary scenario.
     ///
     /// # Errors
     ///

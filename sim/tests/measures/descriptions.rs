@@ -235,6 +235,15 @@ fn a_returning_node_receives_every_byte_of_the_elements_that_it_missed() {
 }
 
 #[test]
+fn a_ping_time_that_is_too_short_to_simulate_is_named() {
+    for (ping, is_named) in [("0.3", true), ("1", false)] {
+        let question = about(Subject::Elections, &format!("a:2,b:1/ping:{ping}"));
+        let assumptions = question.prepare(&[]).unwrap().assumptions.concat();
+        assert_eq!(assumptions.contains("below 1 ms counts as 1 ms"), is_named);
+    }
+}
+
+#[test]
 fn regions_come_and_go_with_their_ping_times() {
     let mut cluster: Cluster = FULL.parse().unwrap();
     cluster.add_region().unwrap();

@@ -96,6 +96,13 @@ impl Cluster {
         scenario
     }
 
+    /// Returns the shortest round trip that can be simulated, if a ping time is shorter.
+    pub(crate) fn raised_ping(&self) -> Option<Micros> {
+        let shortest = LATENCY_MIN + LATENCY_MAX;
+        let mut pings = self.regions.iter().flat_map(|site| &site.pings);
+        pings.any(|ping| *ping < shortest).then_some(shortest)
+    }
+
     /// Returns the region that the leader is put in. A fault elsewhere would cause no failover, so by default the
     /// leader is where the fault is.
     pub(crate) fn leader_region(&self) -> Option<usize> {
