@@ -127,7 +127,8 @@ fn generated(random: &mut Random) -> (Source, Setup) {
     let source = if random.chance(750) {
         Source::Cluster(text.parse().unwrap())
     } else {
-        Scenario::quiet("Mine", 3).into()
+        let room = Change::new("/autoscale/guards/bounds/max_nodes", "6");
+        room.apply(&Scenario::quiet("Mine", 3)).unwrap().into()
     };
     let subject = Subject::ALL[random.index(4)];
     let question = Question { subject, source };

@@ -2,6 +2,8 @@
 //!
 //! The tests of the command line check that the file and the command give the same figures.
 
+use std::collections::BTreeSet;
+
 use quorate_base::Random;
 use quorate_sim::Scenario;
 use quorate_sim::measure::Field;
@@ -21,10 +23,11 @@ const NAMES: [&str; 6] = [
 ];
 
 impl Page {
-    /// What the figures follow from: the scenario of each row, and the command, which has the subject and the seeds.
-    fn measured(&self) -> (Vec<&Scenario>, &str) {
+    /// What the figures follow from: the scenario of each row, and the subject and the seeds among the command's words.
+    fn measured(&self) -> (Vec<&Scenario>, BTreeSet<&str>) {
         let rows = self.session.plan.rows.iter();
-        (rows.map(|row| &row.scenario).collect(), &self.view.command)
+        let words = self.view.command.split(' ').collect();
+        (rows.map(|row| &row.scenario).collect(), words)
     }
 
     fn load(&mut self, Download { name, text }: Download) {
