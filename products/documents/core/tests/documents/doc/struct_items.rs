@@ -83,6 +83,27 @@ fn a_new_item_in_the_place_of_a_removed_one_survives_its_concurrent_removal() {
 }
 
 #[test]
+fn the_next_occurrence_of_a_ticked_item_is_a_new_item() {
+    fn repeat_first(todos: &mut Todos) {
+        todos.all[0].done = true;
+        todos.all.push(todo("milk"));
+    }
+    let start = todos(&["milk", "tea", "rice"]);
+    let expected = todos(&["tea", "rice", "milk"]);
+    assert_merges(&start, [repeat_first, |it| _ = it.all.remove(0)], &expected);
+}
+
+#[test]
+fn items_that_differ_only_in_a_tick_can_change_places() {
+    let start = todos(&["milk", "tea", "rice", "milk!"]);
+    assert_merges(
+        &start,
+        [|it| it.all.swap(0, 3), |it| _ = it.all.remove(0)],
+        &todos(&["milk!", "tea", "rice"]),
+    );
+}
+
+#[test]
 fn a_tick_loses_to_a_removal() {
     assert_merges(
         &todos(&["milk", "tea"]),

@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::identity::relatives;
+use super::identity::{differ_only_in_blanks, relatives};
 use crate::doc::json::{members, put_string};
 
 /// The most cells in the table of [`common`]. Beyond that, two sequences are matched only if they are at most
@@ -182,7 +182,7 @@ fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
 /// at most once:
 ///
 /// 1. Items of equal identity that have kept their order.
-/// 2. Other items of equal identity, which have moved.
+/// 2. Other items of equal identity, which have moved, unless a [ticked version](pair_ticked) has stayed in place.
 /// 3. Old items without an ID that have been edited, as far as `pairing` can tell.
 ///
 /// `keeps_text` says whether a new item keeps most of a collaborative text in the old item at an index.
@@ -211,6 +211,9 @@ pub(super) fn sources(
     }
     for (source, found) in sources.iter_mut().zip(kept) {
         *source = found.inspect(|index| _ = left.remove(index));
+    }
+    if pairing == Pairing::Recognized {
+        pair_ticked(&mut sources, &mut left, old, new);
     }
     let mut moved = BTreeMap::<&str, Vec<usize>>::new();
     // In reverse, so that `pop` matches equal items in their old order.
@@ -249,6 +252,30 @@ pub(super) fn sources(
 
 /// The old items that are not matched yet, by index.
 type Unmatched<'a> = BTreeMap<usize, Fields<'a>>;
+
+/// Matches an old item with its ticked version in the same place, if there is also an unchanged copy elsewhere.
+///
+/// That copy is a new item, such as the next occurrence of a chore. If it counted as the old one after a move, a
+/// concurrent removal of the old one would delete it.
+fn pair_ticked(
+    sources: &mut [Option<usize>],
+    left: &mut Unmatched<'_>,
+    old: &[&str],
+    new: &[&str],
+) {
+    let unmatched = new.iter().zip(&*sources).filter(|(_, it)| it.is_none());
+    let unmatched: BTreeSet<&str> = unmatched.map(|(item, _)| *item).collect();
+    // An item that equals an old one may have moved here itself.
+    let waiting: BTreeSet<&str> = left.keys().map(|&index| old[index]).collect();
+    if unmatched.is_disjoint(&waiting) {
+        return;
+    }
+    pair_in_place(sources, left, new, &|index, place| {
+        unmatched.contains(old[index])
+            && !waiting.contains(new[place])
+            && differ_only_in_blanks(old[index], new[place])
+    });
+}
 
 /// Matches each remaining new item with the most similar old one.
 fn pair_similar(sources: &mut [Option<usize>], left: &mut Unmatched<'_>, new: &[&str]) {

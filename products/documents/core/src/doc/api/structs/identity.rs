@@ -33,6 +33,22 @@ pub(super) fn relatives(old: &[&str], new: &[&str]) -> Vec<BTreeSet<usize>> {
     relatives
 }
 
+/// Returns whether two items have the same identifying strings and numbers, and at least one.
+pub(super) fn differ_only_in_blanks(one: &str, other: &str) -> bool {
+    let own = scalars(one);
+    !own.is_empty() && own == scalars(other)
+}
+
+fn scalars(item: &str) -> Vec<(&str, String)> {
+    let mut scalars = Vec::new();
+    visit_values(item, "", 0, &mut |value, path| {
+        if !value.starts_with(['{', '[']) {
+            scalars.push((value, path.into()));
+        }
+    });
+    scalars
+}
+
 fn holders<'a>(items: &[&'a str]) -> Holders<'a> {
     let mut holders = Holders::new();
     for (index, item) in items.iter().enumerate() {
