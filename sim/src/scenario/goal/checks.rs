@@ -91,7 +91,10 @@ impl Goal {
         if name.starts_with('/') {
             // An answer that may replace a whole section, such as the strategy, can lack the settings below it.
             let exists = |path: &String| covers(path, name) && settings.pointer(path).is_some();
-            if self.allow.iter().any(exists) {
+            // So can one that has chosen another kind of strategy.
+            let depends_on_choice =
+                covers("/autoscale/strategy", name) && self.allows("/autoscale/strategy/kind");
+            if self.allow.iter().any(exists) || depends_on_choice {
                 return Ok(());
             }
             return Err(format!(

@@ -98,7 +98,7 @@ fn exercise_of(draft: &Draft, driver: &Driver) -> Result<Exercise, String> {
     Exercise::new(scenario).map_err(|error| explain(&error))
 }
 
-/// A chapter's scenario gets the action of a step only when the reader takes that step, so this adds the remaining ones.
+/// Adds the remaining steps of a chapter, whose scenario gets the action of a step only when the reader takes it.
 fn add_later_steps(scenario: &mut Scenario, now: Micros) {
     // The visitor's turn belongs to its chapter, but has no steps.
     let Some(chapter) = chapter_of(scenario) else {
