@@ -4,7 +4,8 @@
 async function loadPackage() {
   const folder = `/${location.hash.slice(1) || "node_modules/quorate"}`;
   const { exports } = await (await fetch(`${folder}/package.json`)).json();
-  return import(`${folder}/${exports["./replica/browser"].default}`);
+  const entry = exports["./replica/browser"];
+  return import(`${folder}/${entry.default ?? entry}`);
 }
 
 const { postMessage } = BroadcastChannel.prototype;
