@@ -98,7 +98,8 @@ impl Limit {
             let (count, needed) = (row.count(*measure), percent.map_or(1, seeds_for));
             if count < needed && count < row.runs().len() {
                 return Some(format!(
-                    "{title}{place}: only {count} runs had a failover, and this percentile needs {needed}; raise --seeds"
+                    "{title}{place}: only {count} runs had a failover, and this percentile needs {needed}; \
+                     raise --seeds"
                 ));
             }
             if let Some(value) = value.filter(|value| value > most) {

@@ -1,4 +1,4 @@
-//! Every number of a scenario at its extremes: the scenario is refused with the field's name, or simulated time moves on.
+//! Every number of a scenario at its extremes: either the scenario is refused, or simulated time moves on.
 
 use quorate_base::Micros;
 use quorate_sim::measure::Change;

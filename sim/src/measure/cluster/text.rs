@@ -50,8 +50,8 @@ impl Cluster {
         if pings.len() != fields.len() {
             let (regions, count) = (self.regions(), fields.len());
             let what = format!(
-                "give one for each pair of regions, as in /ping:66,90.5,144, with a point for a fraction. That is {count} \
-                 for {regions}"
+                "give one for each pair of regions, as in /ping:66,90.5,144, with a point for a fraction. \
+                 That is {count} for {regions}"
             );
             return Err(ClusterError::general("Ping times", &what));
         }
