@@ -76,8 +76,8 @@ fn a_report_has_the_statistics_that_the_manual_defines() {
             "worst": worst,
             "worst_seed": worst_run.unwrap().seed(),
         });
-        for (percent, seeds) in [(90, 10), (95, 20), (99, 100)] {
-            if row.runs().len() >= seeds {
+        for (percent, runs) in [(90, 10), (95, 20), (99, 100)] {
+            if sorted.len() >= runs {
                 expected[format!("p{percent}")] = json!(percentile(percent));
             }
         }
