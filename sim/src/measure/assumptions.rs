@@ -105,7 +105,7 @@ const RAFT: &[Setting] = &[
 const SYNC: &[Setting] = &[
     ("/workload/element_bytes", |scenario| {
         match scenario.workload.element_bytes {
-            0 => "An element is a short name, of about 10 bytes or less. A UUID would have 36."
+            0 => "An element is a short name that compresses well. A UUID of 36 bytes costs much more."
                 .into(),
             bytes => format!("An element has {bytes} bytes."),
         }
