@@ -3,6 +3,7 @@
 use quorate_base::{Micros, NodeId};
 use quorate_engine::dashboard::protocol::{Condition, Control, Element, Purpose, Request, View};
 use quorate_sim::Scenario;
+use quorate_testing::is_full;
 
 use crate::oracle;
 use crate::visit::{Visit, headline};
@@ -267,7 +268,12 @@ fn a_link_to_the_laboratory_marks_the_visitors_actions() {
 #[test]
 fn a_leader_that_crashes_late_in_a_drain_delays_no_scale_out_by_a_minute() {
     let mut has_waited = false;
-    for crash in (83_000..92_000).step_by(250) {
+    let crashes = if is_full() {
+        83_000..92_000
+    } else {
+        86_000..86_500
+    };
+    for crash in crashes.step_by(250) {
         let mut visit = Visit::at(crash);
         visit.press("Crash the leader");
         visit.wait(Micros::from_millis(1_500));
@@ -290,13 +296,16 @@ fn a_leader_that_crashes_late_in_a_drain_delays_no_scale_out_by_a_minute() {
 fn the_tile_says_why_an_announced_order_came_to_nothing() {
     let mut visit = Visit::at(79_000);
     visit.press("Lower the load");
-    visit.wait_for(says("n8 drains."));
+    // Without n3, the drain cannot end, so the next leader cancels it.
+    visit.wait(Micros::from_millis(2_700));
     visit.press("Cut off n3");
-    visit.press("Raise the load");
+    visit.wait(seconds(5));
+    visit.press("Crash the leader");
     visit.wait_for(|view| view.scaling.text == "The order (8 to 7) was given up");
-    assert_eq!(
-        visit.view.scaling.reason,
-        "The scale-in was cancelled because more nodes are needed"
+    let reason = &visit.view.scaling.reason;
+    assert!(
+        reason.ends_with("began before the result was reported"),
+        "{reason}"
     );
 }
 

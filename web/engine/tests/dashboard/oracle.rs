@@ -29,6 +29,11 @@ pub(crate) fn check(address: &Address, views: &[View]) {
         let replicas = Cluster(lab.world()).replicas();
         let members = replicas.filter(|(_, it)| it.store().retired().is_none());
         let truth = Truth(lab.snapshot(&Focus::default()), members.count());
+        // A snapshot lists only the newest tombstone of each absent element.
+        let removals: Vec<Dot> = Cluster(lab.world())
+            .replicas()
+            .flat_map(|(_, it)| it.store().tombstones().map(|record| record.dot))
+            .collect();
         let require = |holds: bool, what: &str| {
             let before = &views[number.saturating_sub(1)];
             assert!(holds, "{what}\n{}\n{}", summary(before), summary(view));
@@ -44,7 +49,7 @@ pub(crate) fn check(address: &Address, views: &[View]) {
         require(truth.supports_elections(view), "false elections");
         require(truth.supports_scaling(view), "false scaling");
         require(
-            truth.supports_tombstones(view),
+            truth.supports_tombstones(view, &removals),
             "the tombstone waits for the wrong node",
         );
         let tiles = [
@@ -330,16 +335,20 @@ impl Truth {
     }
 
     /// Whether each node that a tombstone is said to wait for is away, or has not seen a removal.
-    fn supports_tombstones(&self, view: &View) -> bool {
+    fn supports_tombstones(&self, view: &View, removals: &[Dot]) -> bool {
         let (text, replicas) = (&view.tombstones.text, &self.0.sets.replicas);
         let named = nodes_in(text);
         let mut of_named = replicas.iter().filter(|it| named.contains(&it.node));
-        let removals = || replicas.iter().flat_map(|it| &it.tombstones);
         if text.ends_with("to reconnect") {
-            return of_named.all(|it| self.is_alone(it.node) && !it.tombstones.is_empty());
+            return of_named.all(|it| {
+                self.is_alone(it.node) && self.node(it.node).is_some_and(|it| it.tombstones > 0)
+            });
         }
-        let is_unaware =
-            |it: &ReplicaView| removals().any(|removal| !it.context.contains(removal.dot));
+        let is_unaware = |it: &ReplicaView| {
+            removals
+                .iter()
+                .any(|removal| !it.context.contains(*removal))
+        };
         !text.ends_with("to confirm") || of_named.all(|it| self.is_away(it.node) || is_unaware(it))
     }
 

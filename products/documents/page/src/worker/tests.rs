@@ -247,7 +247,7 @@ fn pruning_too_early_costs_a_full_state_and_loses_nothing() {
 }
 
 #[test]
-fn every_conflict_is_explained_by_name_also_after_pruning() {
+fn every_conflict_is_explained_also_after_pruning() {
     let mut visit = Visit::untouched();
     visit.act(Action::Connect(TABLET, false));
     visit.type_on(PHONE, 12, 4, "river");
@@ -261,7 +261,7 @@ fn every_conflict_is_explained_by_name_also_after_pruning() {
     assert_eq!(
         leads,
         [
-            "Tablet ticked “Tent” while Phone deleted “Tent”: Phone wins.",
+            "Tablet ticked “Tent” while another device deleted “Tent”: the deletion wins.",
             "Tablet typed “sea” while Phone typed “river”: both edits are kept, and join as “seariver”."
         ]
     );
