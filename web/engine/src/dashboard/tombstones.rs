@@ -87,7 +87,8 @@ fn awaited(
         if node.is_connected() {
             node.seen.contains(removal)
         } else {
-            holders == [node.id]
+            // A holder that is cut off may still count an earlier worker of a booting node's name.
+            holders == [node.id] || node.is_booting()
         }
     };
     let awaited = nodes
