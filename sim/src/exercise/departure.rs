@@ -47,6 +47,32 @@ impl Exercise {
         })
     }
 
+    /// Gives an answer's copies of the exercise's election timers the lengths that fit its election timeout.
+    pub fn scale_timers(&self, answer: &mut Scenario) {
+        let is_timer = |timed: &TimedAction| matches!(timed.action, Action::ElectionTimeout { .. });
+        let timers = self.scenario.actions.iter().filter(|timed| is_timer(timed));
+        let scaled: Vec<_> = timers.map(|timed| self.scaled(timed, answer)).collect();
+        let copies = answer.actions.iter_mut().filter(|timed| is_timer(timed));
+        for (copy, timer) in copies.zip(scaled) {
+            *copy = timer;
+        }
+    }
+
+    /// Returns an action of the exercise as an answer must have it.
+    ///
+    /// A scripted timer is valid only from one election timeout to two. So it grows and shrinks with the timeout, which
+    /// also keeps the order in which the nodes time out.
+    fn scaled(&self, own: &TimedAction, answer: &Scenario) -> TimedAction {
+        let mut timed = own.clone();
+        if let Action::ElectionTimeout { timeout, .. } = &mut timed.action {
+            let (old, new) = (&self.scenario.raft, &answer.raft);
+            let product = u128::from(timeout.0) * u128::from(new.election_timeout.0);
+            let length = product / u128::from(old.election_timeout.0);
+            *timeout = Micros(u64::try_from(length).unwrap_or(u64::MAX));
+        }
+        timed
+    }
+
     /// Returns whether the answer may choose its policy, and has only allowed changes apart from that choice.
     fn is_choice_of_policy(&self, answer: &Scenario, settings: &Value) -> bool {
         let (strategy, mut chosen) = (answer.autoscale.strategy(), self.scenario.clone());
@@ -111,11 +137,9 @@ impl Exercise {
     }
 
     fn changed_action(&self, answer: &Scenario) -> Option<String> {
-        // A scripted timer is valid only for some election timeouts, so an answer with another timeout must omit it.
-        let fits = |own: &&TimedAction| {
-            !own.action.sets_timer() || answer.check_action(&own.action).is_ok()
-        };
-        let mut own = self.scenario.actions.iter().filter(fits).peekable();
+        let own = self.scenario.actions.iter();
+        let own: Vec<_> = own.map(|timed| self.scaled(timed, answer)).collect();
+        let mut own = own.iter().peekable();
         for timed in &answer.actions {
             if own.next_if_eq(&timed).is_some() {
                 continue;

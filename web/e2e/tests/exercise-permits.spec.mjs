@@ -46,7 +46,7 @@ const USES = {
   "Prune one node": [UNREACHED, press("Prune")],
   "Prune anyway": [UNREACHED, press("Prune anyway")],
   "Write a value": [["committed", "A"], press("Write a value")],
-  Campaign: [["leader", "n2"], choose("Node", "2"), press("Campaign")],
+  Campaign: [UNREACHED, choose("Node", "2"), press("Campaign")],
   "Transfer leadership": [["leader", "n2"], choose("Node", "2"), press("Transfer leadership")],
   Crash: [FAILOVER, press("Crash")],
   Kill: [FAILOVER, press("Kill")],

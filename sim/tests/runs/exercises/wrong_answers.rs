@@ -333,18 +333,19 @@ fn waiting_is_graded_at_its_best_moment() {
 }
 
 #[test]
-fn another_election_timeout_omits_only_the_timers_that_do_not_fit_it() {
+fn the_timers_of_an_exercise_scale_with_the_election_timeout() {
     let timer =
         |node, timeout| json!({ "do": "election_timeout", "node": node, "timeout": timeout });
     let plain = exercise(json!([{ "leader": 1 }]), &["/raft/election_timeout"]);
-    let (short, long) = ((500, timer(2, 310_000)), (500, timer(3, 590_000)));
-    let task = with_actions(&plain, &[short.clone(), long]);
+    let task = with_actions(&plain, &[(500, timer(2, 330_000))]);
     let answer = |timers: &[(u64, Value)]| {
         let mut answer = with_actions(&plain, timers);
         answer["raft"] = json!({ "election_timeout": 200_000 });
         grade(&task, &answer, Some(3_000))
     };
-    assert_met(&answer(&[short]));
+    assert_met(&answer(&[(500, timer(2, 220_000))]));
+    let unscaled = answer(&[(500, timer(2, 330_000))]);
+    assert_fails(&unscaled, Outcome::Rejected, "at 0.500 s is missing");
     assert_fails(&answer(&[]), Outcome::Rejected, "at 0.500 s is missing");
 }
 

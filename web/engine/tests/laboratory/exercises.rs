@@ -146,7 +146,8 @@ fn use_of(permit: &str, tuning: Tuning) -> (Request, (&'static str, &'static str
         "Prune one node" => (act(Action::Prune { node }), UNREACHED),
         "Prune anyway" => (Request::Gesture(Gesture::PruneAll), UNREACHED),
         "Write a value" => (act(Action::Write { node }), ("committed", "A")),
-        "Campaign" => (act(Action::Campaign { node: N2 }), ("leader", "n2")),
+        // The pre-vote protects a working leader.
+        "Campaign" => (act(Action::Campaign { node: N2 }), UNREACHED),
         "Transfer leadership" => (act(Action::Transfer { node: N2 }), ("leader", "n2")),
         "Crash" => (act(Action::Crash { node }), failover),
         "Kill" => (act(Action::Kill { node }), failover),
@@ -209,7 +210,7 @@ fn a_shorter_timeout_speeds_up_a_failover_and_keeps_the_start() {
     assert_eq!(student.now(), teacher.now());
     assert_eq!(student.outcome(&link), Outcome::Met);
 
-    // The chapter's timers return with the timeout that they fit, also after a reload.
+    // The chapter's timers get their lengths back with the first timeout, also after a reload.
     let mut student = Page::of_link(&student.link());
     student.take(enter("Election timeout", "350"));
     assert_eq!(student.scenario(), teacher.scenario());

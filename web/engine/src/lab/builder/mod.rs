@@ -244,6 +244,9 @@ impl Editor<'_> {
             self.errors.push((MIN_NODES, error.clone()));
             return Err(error);
         };
+        if let Some(exercise) = self.exercise {
+            exercise.scale_timers(&mut scenario);
+        }
         let mut actions = std::mem::take(&mut scenario.actions);
         let unfit = actions.extract_if(.., |timed| scenario.check_action(&timed.action).is_err());
         // A chapter's timers are not shown anywhere, and also go when the election timeout changes.

@@ -63,18 +63,6 @@ impl Script {
         }
     }
 
-    /// The scenario with the exercise's timers that another election timeout has removed from it.
-    pub(crate) fn with_all_timers(&self, current: &Scenario) -> Scenario {
-        let mut scenario = current.clone();
-        if self.exercise().is_some() {
-            scenario.actions.retain(|timed| !self.contains(timed));
-            // The sort is stable, so the exercise's actions stay before the visitor's of the same instant.
-            scenario.actions.splice(..0, self.actions.iter().cloned());
-            scenario.actions.sort_by_key(|timed| timed.at);
-        }
-        scenario
-    }
-
     pub(crate) fn without_exercise(&self) -> Self {
         let (actions, start) = (self.actions.clone(), None);
         Self { actions, start }
@@ -109,6 +97,10 @@ impl Script {
     pub(crate) fn contains(&self, timed: &TimedAction) -> bool {
         // A visitor cannot add a rule's answer, whatever preset the scenario is named after.
         if timed.action.is_answer() {
+            return true;
+        }
+        // Nor can they add a timer. Those of an exercise change with its election timeout.
+        if self.exercise().is_some() && timed.action.sets_timer() {
             return true;
         }
         let from = self

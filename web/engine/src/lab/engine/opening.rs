@@ -195,10 +195,9 @@ impl Engine {
 
     /// Applies the entries to the current scenario, and carries out the intent if they are valid.
     pub(super) fn submit_form(&mut self, submission: &Submission) {
-        let script = &self.driver.script;
-        let base = script.with_all_timers(self.driver.lab().scenario());
+        let (exercise, base) = (self.driver.script.exercise(), self.driver.lab().scenario());
         let Built { mut form, scenario } =
-            builder::build_within(script.exercise(), &base, &submission.entries);
+            builder::build_within(exercise, base, &submission.entries);
         form.intent = submission.intent;
         if self.driver.mutant != Mutant::NONE {
             let note = format!(

@@ -103,11 +103,13 @@ fn an_exercise_of_each_subject_is_solved_from_its_link_and_starts_over_after_a_r
         node: n3,
         is_online: true,
     });
-    let pruning = draft(
+    let mut pruning = draft(
         "tombstones_at_most",
         "0",
         &["Prune anyway", "Partition, go offline and heal"],
     );
+    // After a minute, the tombstone is pruned by its age.
+    pruning.until = "50".into();
     for (chapter, draft, solution) in [
         (
             ("merges", 0),
