@@ -33,7 +33,7 @@ pub mod presets;
 pub mod seeds;
 pub mod sets;
 pub mod shrink;
-// `watch` and `wire` serve only the laboratory's page, and change with it.
+// `watch` and `wire` serve only the pages, and change with them.
 #[doc(hidden)]
 pub mod watch;
 #[doc(hidden)]

@@ -6,15 +6,13 @@
 //! - A recording together with a new manifest is another service, which replaces all earlier files.
 //! - Either one alone joins the other files. The values that were typed for the file before it are cleared.
 
-use serde::{Deserialize, Serialize};
-
 use crate::protocol::Problem;
 use crate::samples::{self, Sample};
 use crate::settings::{Entry, Origin, Settings};
 use crate::source::{FileId, Source};
 
 /// The files of one drop, as the worker has sorted them.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Default)]
 pub struct Dropped {
     /// The recordings that can be read, perhaps after a question.
     pub recordings: Vec<FileId>,

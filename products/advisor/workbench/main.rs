@@ -27,6 +27,7 @@ mod samples;
 mod settings;
 mod source;
 mod text;
+mod wire;
 mod worker;
 
 fn main() {

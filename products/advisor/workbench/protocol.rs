@@ -1,15 +1,13 @@
-//! The messages between the page and the worker. They travel as JSON.
+//! The messages between the page and the worker. They are encoded as those of the other pages.
 //!
-//! A drop travels as an array: the settings as JSON, and then each `File`.
+//! A drop travels as an array: the encoded settings, and then each `File`.
 
 use quorate_advisor::MetricMapping;
 use quorate_advisor::comparison::{OracleRow, ScoreRow};
 use quorate_advisor::study::{Basis, Inputs, Outcome};
 use quorate_base::Micros;
 use quorate_engine::shared::format::sentence;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use wasm_bindgen::JsValue;
 
 use crate::intake::Dropped;
 use crate::settings::Entry;
@@ -21,7 +19,6 @@ pub const EXTENT: f64 = 10_000.0;
 pub const CANNOT_REPLAY: &str = "These settings cannot be replayed.";
 
 /// From the page to the worker. A `String` is the name of a policy.
-#[derive(Serialize, Deserialize)]
 pub enum Request {
     OpenSampleManifest,
     /// Saves the sample or the combination that is open.
@@ -59,7 +56,6 @@ pub enum Request {
 }
 
 /// From the worker to the page.
-#[derive(Serialize, Deserialize)]
 pub enum Reply {
     /// The activity, and its progress from 0 to 1.
     Progress(String, f64),
@@ -89,7 +85,7 @@ pub enum Reply {
 }
 
 /// All that the figures depend on.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct Job {
     pub id: u32,
     pub recording: Source,
@@ -100,7 +96,7 @@ pub struct Job {
     pub first_version: Option<Entry>,
 }
 
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq)]
 pub enum Opening {
     #[default]
     Pending,
@@ -111,14 +107,14 @@ pub enum Opening {
 }
 
 /// Why the settings cannot be replayed.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct Failure {
     pub sentences: Vec<String>,
     pub field: Field,
 }
 
 /// The place of the field that can correct a [`Failure`].
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub enum Field {
     /// Among the details of the recording.
     Details,
@@ -139,7 +135,7 @@ impl Failure {
 }
 
 /// How a recording was read.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct Reading {
     pub name: String,
     /// Whether it is a sample or a combination, and so not on the user's disk.
@@ -157,7 +153,7 @@ pub struct Reading {
     pub offers: Vec<OfferRow>,
 }
 
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct OfferRow {
     pub caption: String,
     pub offers: Vec<Offer>,
@@ -173,7 +169,7 @@ impl OfferRow {
 }
 
 /// Another way to read the files.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct Offer {
     pub label: String,
     pub source: Source,
@@ -189,7 +185,7 @@ impl Offer {
 }
 
 /// An error, a notice or a question about a file.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct Problem {
     pub title: String,
     pub detail: String,
@@ -222,7 +218,7 @@ impl Problem {
     }
 }
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Scores {
     /// The policies that have all their metrics.
     pub policies: Vec<Scored>,
@@ -247,7 +243,7 @@ pub struct Scores {
 }
 
 /// The values in use, whether they were given or not.
-#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq)]
 pub struct Sizes {
     /// The requests per second that fully use a replica, in thousandths.
     pub rate_milli: u64,
@@ -269,14 +265,14 @@ pub struct Fact {
 }
 
 /// A metric that a policy reads.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq)]
 pub struct Metric {
     pub name: String,
     /// `None` if the metric is missing.
     pub source: Option<(MetricMapping, Fact)>,
 }
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Warning {
     pub text: String,
     /// The label of a button, and the inputs that it sets.
@@ -284,7 +280,7 @@ pub struct Warning {
 }
 
 /// The findings of a tuning.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Default)]
 pub struct Tuned {
     pub headline: Option<String>,
     /// Whether the headline asks the user to test a pod under load.
@@ -299,7 +295,6 @@ pub struct Tuned {
     pub frontiers: Vec<Frontier>,
 }
 
-#[derive(Serialize, Deserialize)]
 pub struct Advice {
     /// States the budget of a saving, or the limits of the figures.
     pub method: String,
@@ -311,7 +306,7 @@ pub struct Advice {
     pub suggestions: Vec<Suggestion>,
 }
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Suggestion {
     pub kind: String,
     /// The new settings, and their result.
@@ -324,7 +319,6 @@ pub struct Suggestion {
     pub file: Option<(String, Vec<u8>)>,
 }
 
-#[derive(Serialize, Deserialize)]
 pub struct Frontier {
     pub name: String,
     pub points: Vec<Spot>,
@@ -338,7 +332,7 @@ impl Scores {
     }
 }
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Scored {
     pub name: String,
     pub score: ScoreRow,
@@ -365,7 +359,7 @@ impl Range {
 }
 
 /// A range of the recording, ready to draw. Paths and positions run from 0 to [`EXTENT`].
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Default)]
 pub struct Chart {
     pub range: Range,
     pub caption: String,
@@ -385,7 +379,7 @@ pub struct Chart {
 }
 
 /// The user's autoscaler, and the proposal if there is one, in the period that the headline describes.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Default)]
 pub struct Overview {
     pub chart: Chart,
     /// Today's result, and then the proposal's.
@@ -396,7 +390,7 @@ pub struct Overview {
 }
 
 /// The reason why replayed figures are not shown.
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq)]
 pub enum Doubt {
     /// The proposal is a saving, whose overload no replay can predict.
     Untested,
@@ -404,7 +398,6 @@ pub enum Doubt {
     UnknownDemand,
 }
 
-#[derive(Serialize, Deserialize)]
 pub struct Line {
     pub name: String,
     /// `None` if the policy is not drawn.
@@ -416,7 +409,6 @@ pub struct Line {
 }
 
 /// The busiest tick in one column of the chart.
-#[derive(Serialize, Deserialize)]
 pub struct Column {
     /// Where the column starts, from 0 to 1.
     pub left: f64,
@@ -429,7 +421,7 @@ pub struct Column {
 }
 
 /// Every policy's decision in one tick.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Moment {
     pub at: Micros,
     pub time: String,
@@ -440,7 +432,7 @@ pub struct Moment {
     pub laboratory: Result<String, String>,
 }
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Explanation {
     pub name: String,
     pub ready: u32,
@@ -449,14 +441,14 @@ pub struct Explanation {
 }
 
 /// One combination of settings, and its result.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct Point {
     pub entry: Entry,
     pub spot: Spot,
 }
 
 /// The cost and the overload of a replay.
-#[derive(Clone, Copy, Serialize, Deserialize)]
+#[derive(Clone, Copy)]
 pub struct Spot {
     /// Billed node-hours.
     pub hours: f64,
@@ -493,23 +485,9 @@ pub enum Format {
     Json,
 }
 
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default)]
 pub struct Export {
     pub file: String,
     pub text: String,
     pub notes: Vec<String>,
-}
-
-pub fn encode(message: &impl Serialize) -> JsValue {
-    serde_json::to_string(message)
-        .expect("a message is plain data")
-        .into()
-}
-
-/// Returns `None` for a message that is not text.
-pub fn decode<T: DeserializeOwned>(message: &JsValue) -> Option<T> {
-    Some(
-        serde_json::from_str(&message.as_string()?)
-            .expect("the page and the worker are one program"),
-    )
 }

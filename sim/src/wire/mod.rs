@@ -1,4 +1,6 @@
-//! A binary encoding of snapshots, histories and actions, for a view that runs in another thread than its run.
+//! The binary encoding of the messages between every page and its worker.
+//!
+//! It does not use serde and postcard. With their derived code, the dashboard's crates take 9% longer to compile.
 //!
 //! Both threads run the same build, so any release may change the encoding. Never store it: store a
 //! [`Scenario`](crate::Scenario) instead.
@@ -56,21 +58,22 @@ pub fn from_bytes<T: Wire>(bytes: &[u8]) -> Result<T, DecodeError> {
 }
 
 /// Implements [`Wire`](crate::wire::Wire) for a struct, field by field. Fields after a semicolon are not encoded, and
-/// are decoded as their defaults.
+/// are decoded as their defaults. `field via codec` encodes a field with the module `codec`, which has the two
+/// functions of `Wire`.
 #[macro_export]
 macro_rules! wire_struct {
-    ($type:ty { $($field:ident),+ $(,)? $(; $($skipped:ident),+)? }) => {
+    ($type:ty { $($field:ident $(via $codec:ident)?),+ $(,)? $(; $($skipped:ident),+)? }) => {
         impl $crate::wire::Wire for $type {
             fn write(&self, bytes: &mut Vec<u8>) {
                 let Self { $($field,)+ $($($skipped: _,)+)? } = self;
-                $($crate::wire::Wire::write($field, bytes);)+
+                $($crate::wire_function!(write $($codec)?)($field, bytes);)+
             }
 
             fn read(
                 reader: &mut $crate::wire::Reader<'_>,
             ) -> Result<Self, $crate::wire::DecodeError> {
                 Ok(Self {
-                    $($field: $crate::wire::Wire::read(reader)?,)+
+                    $($field: $crate::wire_function!(read $($codec)?)(reader)?,)+
                     $($($skipped: Default::default(),)+)?
                 })
             }
@@ -78,19 +81,31 @@ macro_rules! wire_struct {
     };
 }
 
+/// The function that writes or reads one field of [`wire_struct`](crate::wire_struct).
+#[doc(hidden)]
+#[macro_export]
+macro_rules! wire_function {
+    ($function:ident) => {
+        $crate::wire::Wire::$function
+    };
+    ($function:ident $codec:ident) => {
+        $codec::$function
+    };
+}
+
 /// Implements [`Wire`](crate::wire::Wire) for an enum. Each variant is listed with its one-byte tag.
 #[macro_export]
 macro_rules! wire_enum {
     ($type:ty {
-        $($number:literal $variant:ident $({ $($field:ident),+ })? $(( $value:ident ))?),+ $(,)?
+        $($number:literal $variant:ident $({ $($field:ident),+ })? $(( $($value:ident),+ ))?),+ $(,)?
     }) => {
         impl $crate::wire::Wire for $type {
             fn write(&self, bytes: &mut Vec<u8>) {
                 match self {
-                    $(Self::$variant $({ $($field),+ })? $(($value))? => {
+                    $(Self::$variant $({ $($field),+ })? $(($($value),+))? => {
                         bytes.push($number);
                         $($($crate::wire::Wire::write($field, bytes);)+)?
-                        $($crate::wire::Wire::write($value, bytes);)?
+                        $($($crate::wire::Wire::write($value, bytes);)+)?
                     })+
                 }
             }
@@ -102,8 +117,8 @@ macro_rules! wire_enum {
                 Ok(match reader.byte()? {
                     $($number => {
                         $($(let $field = $crate::wire::Wire::read(reader)?;)+)?
-                        $(let $value = $crate::wire::Wire::read(reader)?;)?
-                        Self::$variant $({ $($field),+ })? $(($value))?
+                        $($(let $value = $crate::wire::Wire::read(reader)?;)+)?
+                        Self::$variant $({ $($field),+ })? $(($($value),+))?
                     })+
                     _ => return Err($crate::wire::Reader::bad_value(offset, stringify!($type))),
                 })

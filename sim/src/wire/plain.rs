@@ -37,7 +37,7 @@ macro_rules! integers {
     };
 }
 
-integers!(u32 as u64, usize as u64, i32 as i64);
+integers!(u8 as u64, u32 as u64, usize as u64, i32 as i64);
 
 impl Wire for i64 {
     fn write(&self, bytes: &mut Vec<u8>) {
@@ -143,6 +143,38 @@ impl<T: Wire> Wire for Vec<T> {
     }
 }
 
+impl<T: Wire, const N: usize> Wire for [T; N] {
+    fn write(&self, bytes: &mut Vec<u8>) {
+        N.write(bytes);
+        for item in self {
+            item.write(bytes);
+        }
+    }
+
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        let offset = reader.offset();
+        Self::try_from(Vec::<T>::read(reader)?).map_err(|_| Reader::bad_value(offset, "array"))
+    }
+}
+
+impl<T: Wire, E: Wire> Wire for Result<T, E> {
+    fn write(&self, bytes: &mut Vec<u8>) {
+        self.is_ok().write(bytes);
+        match self {
+            Ok(value) => value.write(bytes),
+            Err(error) => error.write(bytes),
+        }
+    }
+
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        if bool::read(reader)? {
+            T::read(reader).map(Ok)
+        } else {
+            E::read(reader).map(Err)
+        }
+    }
+}
+
 impl<T: Wire> Wire for Arc<T> {
     fn write(&self, bytes: &mut Vec<u8>) {
         T::write(self, bytes);
@@ -225,6 +257,7 @@ mod tests {
         survives(-0.25);
         survives((String::from("Zürich"), Some(vec![true, false])));
         survives("a word");
+        survives([Ok(u8::MAX), Err(String::from("refused"))]);
     }
 
     #[test]

@@ -68,7 +68,8 @@ function picker(seed) {
 async function give(bench, names) {
   await bench.page.evaluate(() => {
     window.taken = new Promise((resolve) => {
-      window.quorateWorker.addEventListener("message", ({ data }) => data.startsWith('{"Dropped"') && resolve());
+      // A message starts with the tag of its variant, which is 1 for `Reply::Dropped`.
+      window.quorateWorker.addEventListener("message", ({ data }) => data[0] === 1 && resolve());
     });
   });
   await drop(bench.page, Object.fromEntries(names.map((name) => [name, FILES[name]])));

@@ -1,10 +1,9 @@
 //! Runs the engine of a page in a web worker, and exchanges encoded messages with the page.
 
-use js_sys::{Array, Uint8Array};
-use quorate_sim::wire::{self, Wire, from_bytes};
+use js_sys::Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{DedicatedWorkerGlobalScope, File, MessageEvent};
+use web_sys::{File, MessageEvent};
 
 use crate::dashboard::{self, Dashboard};
 use crate::lab::Engine;
@@ -13,6 +12,7 @@ use crate::lab::protocol::{Message, Reply};
 use crate::measure::{self, Session, runner};
 use crate::shared::failure;
 use crate::shared::file::text_file;
+use crate::shared::thread::{decode, scope, send};
 
 /// The worker's first message. The page sends no request until it has received it.
 const READY: &str = "ready";
@@ -65,25 +65,8 @@ fn serve_laboratory() -> Closure<dyn FnMut(MessageEvent)> {
     })
 }
 
-fn decode<T: Wire>(data: &JsValue) -> T {
-    from_bytes(&Uint8Array::new(data).to_vec())
-        .unwrap_or_else(|error| panic!("the page and its engine have different versions: {error}"))
-}
-
-fn scope() -> DedicatedWorkerGlobalScope {
-    js_sys::global().unchecked_into()
-}
-
 fn now_ms() -> f64 {
     scope().performance().map_or(0.0, |clock| clock.now())
-}
-
-/// Sends a message to the page. Its buffer is transferred instead of copied.
-fn send(message: &impl Wire) {
-    let bytes = Uint8Array::from(wire::to_bytes(message).as_slice());
-    let transferred = Array::of1(&bytes.buffer());
-    // Posting fails only if the page is gone.
-    let _ = scope().post_message_with_transfer(&bytes, &transferred);
 }
 
 /// Opens a file in the engine, and reports progress to the page if the file is large.

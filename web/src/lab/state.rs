@@ -302,7 +302,7 @@ impl LabState {
     pub fn open_file(self, file: &File) {
         self.engine.update_value(|engine| {
             engine.pending_requests += 1;
-            engine.connection.send_file(file);
+            engine.connection.post(file);
         });
     }
 

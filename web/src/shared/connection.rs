@@ -7,10 +7,11 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Promise, Reflect, Uint8Array};
-use quorate_sim::wire::{Wire, from_bytes, to_bytes};
+use quorate_engine::shared::thread::{decode, encode};
+use quorate_sim::wire::Wire;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{File, MessageEvent, Worker};
+use web_sys::{MessageEvent, Worker};
 
 use crate::shared::work::now_ms;
 
@@ -29,6 +30,11 @@ pub struct Connection {
 }
 
 impl Connection {
+    /// Connects to a worker that is ready.
+    pub const fn new(worker: Worker) -> Self {
+        Self { worker }
+    }
+
     /// Waits until the engine is ready. Returns `None` if this page has no engine.
     pub async fn open() -> Option<Self> {
         let property = |name| Reflect::get(&js_sys::global(), &JsValue::from_str(name)).ok();
@@ -48,9 +54,7 @@ impl Connection {
                 return;
             };
             let began_ms = now_ms();
-            let message = from_bytes(&bytes.to_vec()).unwrap_or_else(|error| {
-                panic!("the page and its engine have different versions: {error}")
-            });
+            let message = decode(&bytes);
             let decode_ms = now_ms() - began_ms;
             let is_small = bytes.length() < LARGE_MESSAGE_BYTES;
             // A small message must not overtake a deferred one.
@@ -72,15 +76,11 @@ impl Connection {
 
     /// Sends a request to the engine.
     pub fn send(&self, request: &impl Wire) {
-        self.post(&Uint8Array::from(to_bytes(request).as_slice()));
+        self.post(&encode(request));
     }
 
-    /// Sends a file to the engine, which reads it in the worker.
-    pub fn send_file(&self, file: &File) {
-        self.post(file);
-    }
-
-    fn post(&self, message: &JsValue) {
+    /// Sends a value as it is, such as a file, which the worker then reads.
+    pub fn post(&self, message: &JsValue) {
         // Bytes and files can always be sent.
         let _ = self.worker.post_message(message);
     }

@@ -7,16 +7,18 @@ use std::collections::VecDeque;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use quorate_engine::shared::thread;
+use quorate_web::shared::connection::Connection;
 use quorate_web::shared::{address, download, url};
 use wasm_bindgen::prelude::*;
-use web_sys::{File, MessageEvent, Worker};
+use web_sys::{File, Worker};
 
 use super::tuning::{self, Phase};
 use crate::intake::Dropped;
 use crate::link::{self, Saved, View};
 use crate::protocol::{
-    self, Chart, Export, Failure, Format, Job, Moment, Opening, Overview, Point, Problem, Range,
-    Reading, Reply, Request, Scores, Sizes, Tuned,
+    Chart, Export, Failure, Format, Job, Moment, Opening, Overview, Point, Problem, Range, Reading,
+    Reply, Request, Scores, Sizes, Tuned,
 };
 use crate::settings::{Entry, Settings};
 
@@ -90,12 +92,7 @@ pub struct Sweep {
 impl State {
     pub fn start() -> Self {
         let state = Self::default();
-        let listener = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
-            if let Some(reply) = protocol::decode(&event.data()) {
-                state.receive(reply);
-            }
-        });
-        WORKER.with(|worker| worker.set_onmessage(Some(listener.into_js_value().unchecked_ref())));
+        connection().listen(move |reply, _| state.receive(reply));
         let files: Vec<File> =
             HANDED_OVER.with(|files| files.iter().map(JsCast::unchecked_into).collect());
         // A user who drops files on another page cannot see the files that this page had.
@@ -325,8 +322,8 @@ impl State {
     fn post_drop(self) {
         if let Some(files) = DROPS.with_borrow(|drops| drops.front().cloned()) {
             let message: js_sys::Array = files.into_iter().collect();
-            message.unshift(&protocol::encode(&*self.settings.read_untracked()));
-            post(&message);
+            message.unshift(&thread::encode(&*self.settings.read_untracked()));
+            connection().post(&message);
         }
     }
 
@@ -514,11 +511,9 @@ impl State {
 }
 
 pub fn send(request: &Request) {
-    post(&protocol::encode(request));
+    connection().send(request);
 }
 
-fn post(message: &JsValue) {
-    WORKER
-        .with(|worker| worker.post_message(message))
-        .expect("text and files can be posted");
+fn connection() -> Connection {
+    Connection::new(WORKER.with(Worker::clone))
 }

@@ -29,11 +29,12 @@ use gloo_timers::future::TimeoutFuture;
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Date};
 use quorate_engine::shared::failure;
+use quorate_engine::shared::thread::{self, decode, scope};
+use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
+use web_sys::MessageEvent;
 
-use crate::protocol::{self, Failure, Field, Job, Opening, Reply, Request};
+use crate::protocol::{Failure, Field, Job, Opening, Reply, Request};
 use crate::samples;
 use manifests::{Manifests, Text};
 use opening::Open;
@@ -65,14 +66,15 @@ struct Worker {
 }
 
 pub fn start() {
-    failure::install_hook(|_, detail| post(&Array::of1(&detail.into())));
+    failure::install_hook(|_, detail| {
+        // Posting fails only if the page is gone.
+        let _ = scope().post_message(&Array::of1(&detail.into()));
+    });
     let worker: &'static Worker = Box::leak(Box::default());
     let listener =
-        Closure::<dyn Fn(MessageEvent)>::new(|event: MessageEvent| {
-            match protocol::decode(&event.data()) {
-                Some(request) => worker.handle(request),
-                None => spawn_local(worker.sort(event.data().unchecked_into())),
-            }
+        Closure::<dyn Fn(MessageEvent)>::new(|event: MessageEvent| match event.data().dyn_into() {
+            Ok(dropped) => spawn_local(worker.sort(dropped)),
+            Err(request) => worker.handle(decode(&request)),
         });
     scope().set_onmessage(Some(listener.into_js_value().unchecked_ref()));
 }
@@ -149,7 +151,7 @@ impl Worker {
     }
 
     async fn sort(&self, message: Array) {
-        let settings = protocol::decode(&message.shift()).expect("a drop starts with the settings");
+        let settings = decode(&message.shift());
         let files = message.iter().map(JsCast::unchecked_into).collect();
         send(&Reply::Dropped(sorting::sort(self, &settings, files).await));
     }
@@ -273,14 +275,5 @@ async fn pause() {
 }
 
 fn send(reply: &Reply) {
-    post(&protocol::encode(reply));
-}
-
-fn post(message: &JsValue) {
-    // This fails only if the page is gone.
-    let _ = scope().post_message(message);
-}
-
-fn scope() -> DedicatedWorkerGlobalScope {
-    js_sys::global().unchecked_into()
+    thread::send(reply);
 }

@@ -1,7 +1,8 @@
 //! The messages between the page and its worker. Each request gets one reply, and only one request is in flight.
 
 use js_sys::Uint8Array;
-use serde::de::DeserializeOwned;
+use quorate_sim::wire::{self, Wire};
+use quorate_sim::{wire_enum, wire_struct};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
@@ -17,7 +18,7 @@ pub(crate) const MOST_CONFLICTS: usize = 8;
 /// An index into [`DEVICES`].
 pub(crate) type Device = usize;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug)]
 pub(crate) enum Request {
     /// Opens the example document. Without a link, the script plays, or is skipped to its result.
     Start {
@@ -79,7 +80,7 @@ pub(crate) enum Edit {
     Increment(usize),
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default)]
 pub(crate) struct Reply {
     pub(crate) view: View,
     /// What happened to each device's text since the last reply, apart from typing on that device.
@@ -96,7 +97,7 @@ pub(crate) struct Reply {
     pub(crate) download: Option<(String, Vec<u8>)>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct View {
     /// Changes whenever the devices show another text.
     pub(crate) epoch: u32,
@@ -110,14 +111,14 @@ pub(crate) struct View {
 }
 
 /// What happened, and why.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Sentence {
     pub(crate) lead: String,
     pub(crate) rest: String,
 }
 
 /// What one device shows.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 #[expect(clippy::struct_excessive_bools, reason = "each sets one control")]
 pub(crate) struct Screen {
     pub(crate) is_online: bool,
@@ -137,13 +138,13 @@ pub(crate) struct Screen {
 }
 
 /// Consecutive characters, with the device that typed them if they are not part of the opened document.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Run {
     pub(crate) text: String,
     pub(crate) writer: Option<Device>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Row {
     /// The same on every device, and in every reply.
     pub(crate) id: usize,
@@ -153,7 +154,7 @@ pub(crate) struct Row {
     pub(crate) writer: Option<Device>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Control {
     /// The value is not empty if the box is ticked.
     Checkbox,
@@ -164,7 +165,7 @@ pub(crate) enum Control {
 }
 
 /// Messages in flight from one device to another.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Message {
     pub(crate) id: usize,
     pub(crate) from: Device,
@@ -175,7 +176,7 @@ pub(crate) struct Message {
 }
 
 /// One device's copy, from the inside.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Inside {
     pub(crate) device: Device,
     pub(crate) cells: Vec<Cell>,
@@ -187,7 +188,7 @@ pub(crate) struct Inside {
 }
 
 /// A character, a row or a tombstone, with the ID of its event.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Cell {
     pub(crate) text: String,
     pub(crate) id: String,
@@ -196,7 +197,7 @@ pub(crate) struct Cell {
 }
 
 /// The inspection of the visitor's files.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Report {
     pub(crate) headline: Sentence,
     pub(crate) warnings: Vec<String>,
@@ -205,7 +206,7 @@ pub(crate) struct Report {
     pub(crate) tree: Vec<Branch>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Table {
     pub(crate) title: String,
     pub(crate) note: String,
@@ -214,7 +215,7 @@ pub(crate) struct Table {
 }
 
 /// A visible row of the tree.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Branch {
     pub(crate) id: usize,
     pub(crate) depth: usize,
@@ -225,15 +226,59 @@ pub(crate) struct Branch {
     pub(crate) is_open: Option<bool>,
 }
 
-pub(crate) fn encode(message: &impl Serialize) -> JsValue {
-    let bytes = postcard::to_allocvec(message).unwrap_or_default();
-    Uint8Array::from(bytes.as_slice()).into()
+wire_enum! { Request {
+    0 Start { link, plays },
+    1 Advance,
+    2 StopScript,
+    3 Act(value),
+    4 Open { names, is_added, value },
+    5 Toggle(value),
+    6 Save,
+} }
+wire_struct! { Step { after_ms, action } }
+wire_enum! { Action {
+    0 Deliver,
+    1 Edit(device, edit),
+    2 Connect(device, is_online),
+    3 Prune(value),
+    4 Enter(value),
+    5 Leave,
+    6 Page(value),
+    7 Inspect(value),
+} }
+wire_enum! { Edit {
+    0 Type(value),
+    1 Check(row, is_ticked),
+    2 Add(value),
+    3 Remove(value),
+    4 Undo,
+    5 Redo,
+    6 Set(row, json),
+    7 Increment(value),
+} }
+wire_struct! { Reply { view, incoming, wait_ms, value, report, problem, download } }
+wire_struct! { View { epoch, is_example, screens, messages, status, notices, inside } }
+wire_struct! { Sentence { lead, rest } }
+wire_struct! { Screen { is_online, is_waiting, can_undo, can_leave, title, text, rows, add, part, pages } }
+wire_struct! { Run { text, writer } }
+wire_struct! { Row { id, label, control, value, writer } }
+wire_enum! { Control { 0 Checkbox, 1 Json, 2 Counter, 3 Container, 4 ReadOnly } }
+wire_struct! { Message { id, from, to, deleted, label, bytes } }
+wire_struct! { Inside { device, cells, size, tombstones, is_behind, pruning } }
+wire_struct! { Cell { text, id, writer, is_tombstone } }
+wire_struct! { Report { headline, warnings, is_merge, tables, tree } }
+wire_struct! { Table { title, note, rows } }
+wire_struct! { Branch { id, depth, label, value, size, is_open } }
+wire_struct! { Splice { start, deleted, inserted } }
+
+pub(crate) fn encode(message: &impl Wire) -> JsValue {
+    Uint8Array::from(wire::to_bytes(message).as_slice()).into()
 }
 
 /// # Panics
 ///
 /// Panics if the bytes are invalid. Both sides run one module, so that is a bug.
-pub(crate) fn decode<T: DeserializeOwned>(message: &JsValue) -> T {
-    let message = postcard::from_bytes(&Uint8Array::new(message).to_vec()).ok();
+pub(crate) fn decode<T: Wire>(message: &JsValue) -> T {
+    let message = wire::from_bytes(&Uint8Array::new(message).to_vec()).ok();
     message.expect("the page and its worker have one protocol")
 }

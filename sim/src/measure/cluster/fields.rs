@@ -4,12 +4,11 @@ use std::ops::RangeInclusive;
 
 use quorate_base::Micros;
 
-use super::text::PARTS;
 use super::{Cluster, ClusterError};
 use crate::measure::typed::{self, Refusal};
 use crate::measure::{Subject, units};
 use crate::scenario::limits;
-use crate::wire::{DecodeError, Reader, Wire};
+use crate::wire_enum;
 
 /// The value of [`Field::Leader`] that leaves the choice to the first election.
 const ANY: &str = "any";
@@ -49,35 +48,19 @@ pub enum Field {
     Absence,
 }
 
-// `wire_enum` has no form for a variant with two unnamed values.
-impl Wire for Field {
-    fn write(&self, bytes: &mut Vec<u8>) {
-        let numbers: [usize; 3] = match *self {
-            Self::Name(region) => [0, region, 0],
-            Self::Voters(region) => [1, region, 0],
-            Self::Ping(a, b) => [2, a, b],
-            other => {
-                let part = PARTS.iter().position(|(_, field)| *field == other);
-                [3, part.expect("every other field is a part"), 0]
-            }
-        };
-        for number in numbers {
-            number.write(bytes);
-        }
-    }
-
-    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let offset = reader.offset();
-        let mut number = || usize::read(reader);
-        Ok(match [number()?, number()?, number()?] {
-            [0, region, _] => Self::Name(region),
-            [1, region, _] => Self::Voters(region),
-            [2, a, b] => Self::Ping(a, b),
-            [3, part, _] if part < PARTS.len() => PARTS[part].1,
-            _ => return Err(Reader::bad_value(offset, "Field")),
-        })
-    }
-}
+wire_enum! { Field {
+    0 Name(region),
+    1 Voters(region),
+    2 Ping(a, b),
+    3 Elements,
+    4 ElementBytes,
+    5 Edits,
+    6 Fault,
+    7 FaultRegion,
+    8 Leader,
+    9 Pause,
+    10 Absence,
+} }
 
 /// What goes wrong in a described cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,6 +5,7 @@ use quorate_engine::dashboard::Dashboard;
 use quorate_engine::dashboard::protocol::{
     Address, Control, Flight, Node, Progress, Purpose, Request, Sentence, View,
 };
+use quorate_sim::wire::{from_bytes, to_bytes};
 
 pub(crate) const STEP: Micros = Micros::from_millis(100);
 
@@ -62,7 +63,9 @@ impl Visit {
     }
 
     pub(crate) fn send(&mut self, request: Request) {
+        assert_eq!(from_bytes(&to_bytes(&request)).as_ref(), Ok(&request));
         let frame = self.dashboard.answer(request);
+        assert_eq!(from_bytes(&to_bytes(&frame)).as_ref(), Ok(&frame));
         (self.now, self.flights) = (frame.now, frame.flights);
         if let Some(address) = frame.address {
             self.address = address;

@@ -4,12 +4,20 @@ use quorate_base::{Micros, NodeId, Random};
 use quorate_engine::lab::Engine;
 use quorate_engine::lab::protocol::builder::{Intent, Submission};
 use quorate_engine::lab::protocol::stage::{Gesture, POLICIES};
-use quorate_engine::lab::protocol::{Cadence, Picture, Request, RunSource};
+use quorate_engine::lab::protocol::{Cadence, Picture, Reply, Request, RunSource};
 use quorate_engine::shared::subject::Subject;
 use quorate_sim::Action;
+use quorate_sim::wire::{from_bytes, to_bytes};
 use quorate_testing::sweep;
 
 use crate::claims;
+
+/// Checks that the page can decode a reply. This compares bytes, because a message leaves out a snapshot's decisions.
+fn assert_readable(reply: &Reply) {
+    let bytes = to_bytes(reply);
+    let copy: Reply = from_bytes(&bytes).expect("the page can decode it");
+    assert!(to_bytes(&copy) == bytes, "{reply:?}");
+}
 
 struct Visit {
     engine: Engine,
@@ -33,10 +41,12 @@ impl Visit {
 
     /// Sends a request, finishes its seeks without letting time pass, and checks the picture.
     fn send(&mut self, request: Request) {
-        self.engine.answer(request, &|| 0.0);
+        assert_eq!(from_bytes(&to_bytes(&request)).as_ref(), Ok(&request));
+        assert_readable(&self.engine.answer(request, &|| 0.0));
         loop {
             let (cadence, wall_ms) = (Cadence::Frame, 0.0);
             let reply = (self.engine).answer(Request::Turn { cadence, wall_ms }, &|| 0.0);
+            assert_readable(&reply);
             self.picture = reply.picture.or(self.picture.take());
             if reply.seeking.is_none() {
                 break;

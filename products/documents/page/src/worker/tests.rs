@@ -7,7 +7,9 @@ use quorate_doc::doc::{Doc, Held, Key, Place, Shape};
 use quorate_doc::sync::{Origin, SyncedDoc};
 
 use super::{Environment, Worker, example};
-use crate::protocol::{Action, Control, Device, Edit, Reply, Request, Screen, Step, View};
+use crate::protocol::{
+    Action, Control, Device, Edit, Reply, Request, Screen, Step, View, decode, encode,
+};
 use crate::splice::Splice;
 
 const PHONE: Device = 0;
@@ -36,7 +38,11 @@ impl Visit {
     }
 
     fn send(&mut self, request: Request) {
-        self.reply = self.worker.handle(request, &Environment::default());
+        // Both messages must survive the way between the page and its worker.
+        let copy: Request = decode(&encode(&request));
+        assert_eq!(format!("{copy:?}"), format!("{request:?}"));
+        let reply = self.worker.handle(request, &Environment::default());
+        self.reply = decode(&encode(&reply));
     }
 
     fn act(&mut self, action: Action) {

@@ -8,6 +8,7 @@ use quorate_base::Micros;
 use quorate_sim::Scenario;
 use quorate_sim::measure::{Run, Subject, run};
 use quorate_sim::seeds::Finding;
+use quorate_sim::wire::{from_bytes, to_bytes};
 
 use super::protocol::{Batch, Download, Edit, Export, Job, MenuKind, Reply, Request, View};
 use super::{Session, runner};
@@ -42,7 +43,9 @@ impl Page {
     }
 
     fn ask(&mut self, request: Request) -> Reply {
+        assert_eq!(from_bytes(&to_bytes(&request)).as_ref(), Ok(&request));
         let reply = self.session.answer(request);
+        assert_eq!(from_bytes(&to_bytes(&reply)).as_ref(), Ok(&reply));
         for assignment in &reply.assignments {
             self.jobs[assignment.runner].clone_from(&assignment.job);
         }
@@ -277,7 +280,7 @@ fn violation() -> Finding {
         ("election_safety", String::new()),
         (None::<String>, Micros::ZERO),
     );
-    quorate_sim::wire::from_bytes(&quorate_sim::wire::to_bytes(&fields)).unwrap()
+    from_bytes(&to_bytes(&fields)).unwrap()
 }
 
 #[test]
