@@ -9,6 +9,8 @@ use csv::{ByteRecord, Position, Reader, ReaderBuilder, StringRecord};
 #[derive(Clone, Debug)]
 pub(crate) struct Splitting {
     pub(crate) separator: u8,
+    /// Spaces align the columns, so several in a row are one separator.
+    pub(crate) is_padded: bool,
     /// The columns over which spaces have spread a time such as `16 Jun 2025 8:00 AM`. The first gets the whole time,
     /// and the others stay empty, so that every column keeps its number.
     pub(crate) spread_time: Option<Range<usize>>,
@@ -17,7 +19,7 @@ pub(crate) struct Splitting {
 /// The records of a table.
 pub(crate) struct Records<'a> {
     reader: Reader<&'a mut dyn Read>,
-    spread_time: Option<Range<usize>>,
+    splitting: Splitting,
     /// The next record reuses its memory.
     last: Option<Record>,
 }
@@ -40,7 +42,7 @@ impl<'a> Records<'a> {
             .from_reader(source);
         Self {
             reader,
-            spread_time: splitting.spread_time.clone(),
+            splitting: splitting.clone(),
             last: None,
         }
     }
@@ -54,7 +56,13 @@ impl<'a> Records<'a> {
         if !self.reader.read_byte_record(&mut cells)? {
             return Ok(None);
         }
-        if let Some(columns) = &self.spread_time {
+        // A blank line keeps its cells, because every record must have a first one.
+        if self.splitting.is_padded && !cells.as_slice().is_empty() {
+            let mut filled: ByteRecord = cells.iter().filter(|cell| !cell.is_empty()).collect();
+            filled.set_position(cells.position().cloned());
+            cells = filled;
+        }
+        if let Some(columns) = &self.splitting.spread_time {
             join(&mut cells, columns);
         }
         Ok(Some(self.last.insert(Record::of(cells))))

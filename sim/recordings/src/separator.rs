@@ -57,28 +57,48 @@ pub(crate) fn split(head: &[u8], is_whole: bool) -> Sample {
 }
 
 fn split_at(head: &[u8], is_whole: bool, separator: u8) -> Sample {
-    let split = |spread_time| {
+    let split = |is_padded, spread_time| {
         Sample::of(
             head,
             is_whole,
             Splitting {
                 separator,
+                is_padded,
                 spread_time,
             },
         )
     };
-    let sample = split(None);
+    let mut sample = split(false, None);
+    if separator != b' ' {
+        return sample;
+    }
+    let has_gap = |row: &[Cell]| row[..row.len() - 1].iter().any(|cell| cell.text.is_empty());
+    if sample.rows().any(has_gap) {
+        // Two spaces can also enclose a missing value. The rows then differ without them, or the header is too long.
+        let padded = split(true, None);
+        let has_header = padded
+            .width()
+            .is_some_and(|width| padded.header(width).1.is_some());
+        if is_even(&padded) && (has_header || !is_even(&sample)) {
+            sample = padded;
+        }
+    }
     match spread_time(&sample) {
         None => sample,
-        columns => split(columns),
+        columns => split(sample.splitting.is_padded, columns),
     }
+}
+
+/// Whether all rows have the same number of cells.
+fn is_even(sample: &Sample) -> bool {
+    sample
+        .width()
+        .is_some_and(|width| sample.rows().all(|row| row.len() == width))
 }
 
 /// The longest run of cells that is one time in the first rows of a table with spaces.
 fn spread_time(sample: &Sample) -> Option<Range<usize>> {
-    let width = sample
-        .width()
-        .filter(|_| sample.splitting.separator == b' ')?;
+    let width = sample.width()?;
     let rows: Vec<&[Cell]> = sample
         .rows()
         .filter(|row| row.len() == width)

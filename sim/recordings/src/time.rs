@@ -54,7 +54,11 @@ impl TimeForm {
                 Some((Clock::Civil, Instant(clock)))
             }
             Self::Since1970(digits) => {
-                let shifted = fixed_point(cell, 6 - digits.min(6)).ok()?;
+                let read = |cell: &str| fixed_point(cell, 6 - digits.min(6)).ok();
+                // After more than three digits, a comma cannot part the thousands.
+                let with_comma =
+                    || read(&cell.replace(',', ".")).filter(|_| cell.find(',') > Some(3));
+                let shifted = read(cell).or_else(with_comma)?;
                 let unit = 10_u64.pow(u32::from(digits.saturating_sub(6)));
                 let micros = i64::try_from(shifted / unit).ok()?;
                 Timestamp::from_microsecond(micros).ok()?;

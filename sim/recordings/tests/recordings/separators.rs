@@ -47,7 +47,8 @@ fn times(mark: &str) -> Vec<Vec<String>> {
             .map(|row| time(row).strftime(format).to_string())
             .collect()
     };
-    let unix = |zeros| {
+    let fraction = format!("{mark}000");
+    let unix = |zeros: &str| {
         rows()
             .map(|row| format!("{}{zeros}", UNIX_START + 1_800 * u64::from(row)))
             .collect()
@@ -55,6 +56,7 @@ fn times(mark: &str) -> Vec<Vec<String>> {
     let day = |row: u8| format!("{:.6}", 45_824.0 + f64::from(20 + row) / 48.0).replace('.', mark);
     let mut all: Vec<Vec<String>> = SPELLINGS.map(spelled).into();
     all.extend(["", "000", "000000", "000000000"].map(unix));
+    all.push(unix(&fraction));
     all.push(rows().map(day).collect());
     all
 }
@@ -182,6 +184,19 @@ fn commas_in_a_title_or_a_heading_do_not_decide() {
             [2, 31],
             "{head}"
         );
+    }
+}
+
+#[test]
+fn spaces_may_align_the_columns_or_enclose_a_missing_value() {
+    for text in [
+        "time     errors  requests\n08:00         3         5\n   \n08:01        14       600\n",
+        "time errors requests\n08:00  3  5\n08:01  4  600\n",
+        "time errors requests\n08:00  5\n08:01 4 600\n",
+        "time errors requests\n08:00  5\n08:01  600\n",
+        "Mon Jun  9 23:59:00 UTC 2025 5\nTue Jun 10 00:00:00 UTC 2025 600\n",
+    ] {
+        assert_eq!(requests(&opened(text)), [5, 600], "{text}");
     }
 }
 
