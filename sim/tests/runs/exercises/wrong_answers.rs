@@ -361,7 +361,7 @@ fn a_chosen_policy_has_its_defaults_apart_from_an_allowed_slider() {
         (&[kind], tuned(45), false),
         (&[kind, cooldown], tuned(45), true),
         (&[kind, cooldown], tuned(5), false),
-        (&[cooldown], json!({ "kind": "kpa" }), false),
+        (&["heal"], json!({ "kind": "kpa" }), false),
         (
             &[kind],
             json!({ "kind": "quorate", "start_up_micros": 1 }),
