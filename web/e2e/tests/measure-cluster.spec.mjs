@@ -63,7 +63,7 @@ test("a described cluster is in every question, the link, the command, the file 
 
   await page.getByRole("link", { name: "Open in the laboratory" }).click();
   await expect(lab.nodes).toHaveCount(5);
-  await expect(page.getByText("Your cluster, with a timeout of 400 ms.")).toBeVisible();
+  await expect(page.getByText("Your cluster, with a sync interval of 200 ms.")).toBeVisible();
   expect(await lab.leaderName()).toMatch(/^n\d$/);
   expect(lab.complaints).toEqual([]);
 });
