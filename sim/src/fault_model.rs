@@ -297,6 +297,8 @@ impl fmt::Display for Verdict {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn breach(assumption: Assumption, loss: Loss, event: u64) -> Breach {
@@ -324,7 +326,7 @@ mod tests {
         let mut log = FaultLog::default();
         log.violated(Invariant::ElectionSafety, "two leaders", 9);
         log.broke(breach(Assumption::SyncedIsDurable, Loss::Log, 10));
-        assert!(matches!(log.verdict(), Verdict::Violated { .. }));
+        assert_matches!(log.verdict(), Verdict::Violated { .. });
     }
 
     #[test]

@@ -59,7 +59,7 @@ impl Opened {
     ///
     /// Fails if the fragment has an unknown version, is damaged, or holds an invalid scenario.
     pub fn from_fragment(fragment: &str) -> Result<Self, FragmentError> {
-        let fragment = fragment.strip_prefix('#').unwrap_or(fragment);
+        let fragment = fragment.trim_prefix('#');
         let body = fragment
             .strip_prefix(PREFIX)
             .ok_or(FragmentError::UnknownVersion)?;

@@ -486,7 +486,7 @@ fn windows(samples: &Matrix) -> Vec<u32> {
         .collect();
     let shortest = all.iter().copied().min().unwrap_or(180);
     // A single hour with few samples is a rollout or a gap.
-    match all.windows(2).map(|pair| pair[0].min(pair[1])).max() {
+    match all.array_windows().map(|&[one, next]| one.min(next)).max() {
         Some(longest) if longest > shortest + shortest / 3 => vec![longest, shortest],
         _ => vec![shortest],
     }
@@ -496,8 +496,8 @@ fn windows(samples: &Matrix) -> Vec<u32> {
 fn drop_partial_windows(cores: &mut Containers, window: u32, start: i64) {
     let times: Vec<i64> = pods::total(cores, None).into_keys().collect();
     let spacing = times
-        .windows(2)
-        .map(|pair| pair[1] - pair[0])
+        .array_windows()
+        .map(|[one, next]| next - one)
         .min()
         .unwrap_or(STEP);
     let mut previous = start - spacing;

@@ -62,7 +62,7 @@ fn policies_stand_side_by_side() {
     }
     let widths: Vec<_> = lines.iter().map(|line| line.chars().count()).collect();
     assert!(
-        widths.windows(2).all(|pair| pair[0] == pair[1]),
+        widths.array_windows().all(|[one, next]| one == next),
         "{widths:?}"
     );
 }

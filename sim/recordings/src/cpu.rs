@@ -217,8 +217,8 @@ fn meaning_of(opened: &Opened) -> Meaning {
     } else {
         let rows = opened.trace.rows();
         let rises = rows
-            .windows(2)
-            .filter(|pair| pair[0].count_milli < pair[1].count_milli);
+            .array_windows()
+            .filter(|[one, next]| one.count_milli < next.count_milli);
         if has_word(name, &["total"]) || rises.count() * 10 > rows.len() * 9 {
             Meaning::Increases
         } else {

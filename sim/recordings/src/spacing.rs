@@ -147,8 +147,8 @@ fn round_step(rows: &[Row], median: u64) -> u64 {
 }
 
 fn intervals(rows: &[Row]) -> impl Iterator<Item = u64> {
-    rows.windows(2)
-        .map(|pair| pair[1].offset.0 - pair[0].offset.0)
+    rows.array_windows()
+        .map(|[one, next]| next.offset.0 - one.offset.0)
 }
 
 fn sorted(spans: impl Iterator<Item = u64>) -> Vec<u64> {

@@ -43,7 +43,7 @@ impl<'a> TextFile<'a> {
     /// Wraps text that is already in memory.
     pub fn from_text(text: &'a str) -> Self {
         // `fs::read_to_string` keeps a byte order mark.
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let text = text.trim_prefix('\u{feff}');
         Self::of_utf8(Cursor::new(text), text.len())
     }
 

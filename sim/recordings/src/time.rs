@@ -143,7 +143,9 @@ fn are_days(name: &str, cells: &[&str]) -> bool {
         && all
             .iter()
             .all(|day| (20_000_000_000..80_000_000_000).contains(day))
-        && all.windows(2).all(|pair| pair[0].abs_diff(pair[1]) <= most)
+        && all
+            .array_windows()
+            .all(|&[one, next]| one.abs_diff(next) <= most)
 }
 
 /// One order of day, month and year, and what the cells have shown about it.
@@ -205,7 +207,7 @@ impl Orders {
             }
             candidate.last = Some(time);
         }
-        let is_one = times.windows(2).all(|pair| pair[0] == pair[1]);
+        let is_one = times.array_windows().all(|[one, next]| one == next);
         is_one || self.possible().count() == 1
     }
 

@@ -82,8 +82,8 @@ impl TryFrom<Vec<(u64, u64)>> for Ranges {
             .collect();
         let are_ordered = spans.iter().all(|span| span.first <= span.last);
         let have_gaps = spans
-            .windows(2)
-            .all(|pair| pair[0].last.saturating_add(1) < pair[1].first);
+            .array_windows()
+            .all(|[one, next]| one.last.saturating_add(1) < next.first);
         if are_ordered && have_gaps {
             return Ok(Self { spans });
         }

@@ -112,6 +112,8 @@ impl Lab {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use quorate_base::NodeId;
 
     use super::*;
@@ -134,7 +136,7 @@ mod tests {
         lab.advance(Micros::from_secs(9), 100_000);
         let (later, edited) = (lab.digest(), lab.scenario().clone());
 
-        assert!(matches!(lab.undoable(), Some(Action::Crash { .. })));
+        assert_matches!(lab.undoable(), Some(Action::Crash { .. }));
         assert!(lab.undo());
         arrive(&mut lab);
         assert_eq!((lab.events(), lab.digest()), before);
@@ -161,6 +163,6 @@ mod tests {
         arrive(&mut lab);
         lab.act(Action::Crash { node: NodeId(3) }).unwrap();
         assert!(lab.redoable().is_none());
-        assert!(matches!(lab.undoable(), Some(Action::Crash { .. })));
+        assert_matches!(lab.undoable(), Some(Action::Crash { .. }));
     }
 }

@@ -77,7 +77,7 @@ proptest! {
     fn a_link_that_keeps_the_order_is_first_in_first_out(link in links(), seed: u64, gap in 0..2_000_u64) {
         let link = NetworkSpec { overtake_permille: 0, ..link };
         let flights = traffic(&mut Network::new(link, 5, seed), 60, gap);
-        prop_assert!(flights.windows(2).all(|pair| pair[0].arrives <= pair[1].arrives));
+        prop_assert!(flights.array_windows().all(|[one, next]| one.arrives <= next.arrives));
     }
 
     /// A link never transmits more than its bandwidth.

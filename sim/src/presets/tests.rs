@@ -1,5 +1,7 @@
 //! Checks each preset against its description, with many seeds.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_testing::sweep;
 
@@ -78,7 +80,7 @@ fn the_leader_is_cut_off_and_the_majority_elects_another() {
         assert_eq!(leaders(lab), [(1, 1)]);
         let committed = lab.world().commit_index();
         advance(lab, 17);
-        assert!(matches!(lab.world().leader(), Some(NodeId(3..=5))));
+        assert_matches!(lab.world().leader(), Some(NodeId(3..=5)));
         assert!(lab.world().commit_index() > committed);
     });
 }

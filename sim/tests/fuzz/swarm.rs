@@ -71,5 +71,5 @@ fn what_does_not_fail_is_not_shrunk_but_has_a_story() {
     assert_eq!(refused, Err(NotFailing::Clean));
     let story = story(&scenario, Mutant::NONE, 10).unwrap();
     assert_eq!(story.len(), 10);
-    assert!(story.windows(2).all(|pair| pair[0].at <= pair[1].at));
+    assert!(story.array_windows().all(|[one, next]| one.at <= next.at));
 }

@@ -1,5 +1,7 @@
 //! Faults outside of the model: what breaks is named with the assumption that broke before it.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{
     Action, Assumption, DiskChange, FaultSpec, Loss, ReadSpec, Recording, Scenario, TimedAction,
@@ -65,7 +67,7 @@ fn a_power_failure_with_deferred_syncs_breaks_the_durability_of_the_log() {
         .filter_map(|row| row.witness.and(Some(row.name)))
         .collect();
     assert_eq!(broken, ["Quorum durability", "Durable promises"]);
-    assert!(matches!(world.verdict(), Verdict::ExpectedLoss { .. }));
+    assert_matches!(world.verdict(), Verdict::ExpectedLoss { .. });
 }
 
 /// A disk that lies and whose machine never dies has broken nothing.

@@ -105,8 +105,8 @@ fn acting_in_the_past_forgets_the_future() {
     assert!(
         lab.history()
             .marks()
-            .windows(2)
-            .all(|pair| pair[0].event <= pair[1].event)
+            .array_windows()
+            .all(|[one, next]| one.event <= next.event)
     );
 }
 
@@ -207,8 +207,8 @@ fn lanes_follow_the_terms() {
         let spans = lab.history().roles(node);
         assert!(
             spans
-                .windows(2)
-                .all(|pair| pair[0].to == Some(pair[1].from))
+                .array_windows()
+                .all(|[one, next]| one.to == Some(next.from))
         );
         let term = lab.history().leaders().last().unwrap().term;
         assert_eq!(spans.last().unwrap().term, term, "{node}");

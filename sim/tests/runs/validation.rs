@@ -1,5 +1,7 @@
 //! Bad input at every entry point of the simulator: an error that says what and where, nothing changed.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{
     Action, ActionError, FragmentError, Lab, Recording, Scenario, ScenarioError, World, presets,
@@ -91,10 +93,10 @@ fn impossible_actions_are_refused_with_their_place() {
 fn truncated_and_bent_json_is_refused_everywhere() {
     let json = presets::find("three-carts").unwrap().scenario.to_json();
     for len in (0..json.len()).step_by(7) {
-        assert!(matches!(
+        assert_matches!(
             Scenario::parse(&json[..len]),
             Err(ScenarioError::Json { .. })
-        ));
+        );
     }
 }
 

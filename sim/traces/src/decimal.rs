@@ -31,7 +31,7 @@ impl<'a> Decimal<'a> {
     pub fn split(text: &'a str) -> Option<(Self, &'a str)> {
         let digits =
             |text: &'a str| text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
-        let (whole, rest) = digits(text.strip_prefix(['+', '-']).unwrap_or(text));
+        let (whole, rest) = digits(text.trim_prefix(['+', '-']));
         let (fraction, rest) = rest.strip_prefix('.').map_or(("", rest), digits);
         let number = Self {
             is_negative: text.starts_with('-'),

@@ -38,8 +38,8 @@ impl Plot<'_> {
         let mut path = format!("M0 {:.1}", Self::y(self.samples.first().map_or(0, value)));
         let changes = self
             .samples
-            .windows(2)
-            .filter(|pair| value(&pair[0]) != value(&pair[1]));
+            .array_windows()
+            .filter(|[one, next]| value(one) != value(next));
         for pair in changes {
             // Writing to a string cannot fail.
             let _ = write!(

@@ -1,5 +1,6 @@
 //! The autoscaler on a fleet of nodes, through `decide`.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -194,10 +195,7 @@ fn settings_that_make_no_sense_are_refused() {
     let rate = refused(|it| it.max_scale_down_rate = 1_000);
     assert_eq!(rate, KpaError::Rate(1_000));
     let capacity = refused(|it| it.capacity_per_node = 0);
-    assert!(matches!(
-        capacity,
-        KpaError::Spec(SpecError::NotPositive(_))
-    ));
+    assert_matches!(capacity, KpaError::Spec(SpecError::NotPositive(_)));
     let burst = refused(|it| it.target_burst_capacity = -2);
-    assert!(matches!(burst, KpaError::Spec(SpecError::Negative(_))));
+    assert_matches!(burst, KpaError::Spec(SpecError::Negative(_)));
 }

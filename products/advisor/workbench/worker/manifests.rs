@@ -149,7 +149,7 @@ impl Text {
             let name = match found.identity.name.as_str() {
                 "" => file.rsplit_once('.').map_or(file, |(stem, _)| stem),
                 // KEDA names its HPA after the ScaledObject.
-                name => name.strip_prefix("keda-hpa-").unwrap_or(name),
+                name => name.trim_prefix("keda-hpa-"),
             };
             let origin = Origin::File(
                 chosen.map_or_else(|| file.into(), |chosen| format!("{file}#{chosen}")),

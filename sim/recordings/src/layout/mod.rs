@@ -289,7 +289,10 @@ impl Draft<'_> {
             .map(|cell| fixed_point(&cell.text, 6).ok())
             .collect();
         distinct.dedup();
-        let rises = distinct.windows(2).filter(|pair| pair[0] < pair[1]).count();
+        let rises = distinct
+            .array_windows()
+            .filter(|[one, next]| one < next)
+            .count();
         let falls = distinct.len().saturating_sub(1 + rises);
         names::is_outcome(name) || self.rows.len() > 1 && 2 * rises.min(falls) >= rises.max(falls)
     }

@@ -124,8 +124,8 @@ impl Draft<'_> {
             .collect();
         numbers.sort_unstable();
         let successors = numbers
-            .windows(2)
-            .filter(|pair| pair[1] - pair[0] == 1)
+            .array_windows()
+            .filter(|[one, next]| next - one == 1)
             .count();
         4 * successors > 3 * self.rows.len()
     }

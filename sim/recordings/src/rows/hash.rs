@@ -66,7 +66,7 @@ mod tests {
     fn plain(text: &[u8]) -> TraceHash {
         let mut hash = Xxh3::new();
         for line in text.split(|&byte| byte == b'\n') {
-            let line = line.strip_suffix(b"\r").unwrap_or(line);
+            let line = line.trim_suffix(b"\r");
             if !line.is_empty() {
                 hash.update(line);
                 hash.update(b"\n");

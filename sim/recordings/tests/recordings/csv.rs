@@ -267,7 +267,7 @@ proptest! {
     ) {
         if let Ok(Opened { trace, .. }) = open(&bytes, &Choices::lenient()) {
             prop_assert!(trace.rows().len() >= 2);
-            prop_assert!(trace.rows().windows(2).all(|pair| pair[0].offset < pair[1].offset));
+            prop_assert!(trace.rows().array_windows().all(|[one, next]| one.offset < next.offset));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Files as people have them: the same twelve hours, written in many ways.
 
+use std::assert_matches;
 use std::fmt::Write as _;
 use std::io::{self, Cursor, Read, Seek, SeekFrom};
 
@@ -178,7 +179,7 @@ fn what_stands_above_below_and_between_the_rows() {
         assert_eq!(counts(fenced.as_bytes(), &Choices::default()), HOURS);
         // What follows is no end if it has rows.
         let two = open((fenced.clone() + &fenced).as_bytes(), &Choices::default());
-        assert!(matches!(two, Err(OpenError::Refused(_))), "{two:?}");
+        assert_matches!(two, Err(OpenError::Refused(_)));
     }
     let damaged = hourly("time,requests\n", line) + "x,1\n";
     let error = open(damaged.as_bytes(), &Choices::default()).unwrap_err();

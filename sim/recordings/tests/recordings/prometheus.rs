@@ -286,7 +286,7 @@ proptest! {
             return Ok(());
         };
         let rows = reading.trace.rows();
-        prop_assert!(rows.windows(2).all(|pair| pair[0].offset < pair[1].offset));
+        prop_assert!(rows.array_windows().all(|[one, next]| one.offset < next.offset));
         let report = reading.report;
         let told = rows.len() as u64 + report.repeats + report.absent + report.skipped;
         prop_assert_eq!(told, samples.len() as u64);

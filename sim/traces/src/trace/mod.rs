@@ -211,7 +211,8 @@ impl Trace {
 }
 
 fn distances(rows: &[Row]) -> impl Iterator<Item = Micros> {
-    rows.windows(2).map(|pair| pair[1].offset - pair[0].offset)
+    rows.array_windows()
+        .map(|[one, next]| next.offset - one.offset)
 }
 
 /// Returns the most common time between two rows, or the shorter one in a tie.

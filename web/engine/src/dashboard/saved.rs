@@ -33,7 +33,7 @@ pub(super) struct Step {
 impl Saved {
     /// Reads what [`write`] has written. Returns `None` if the text is damaged.
     pub(super) fn parse(text: &str) -> Option<Self> {
-        let text = text.strip_suffix(PAUSED).unwrap_or(text);
+        let text = text.trim_suffix(PAUSED);
         let (steps, at) = text.strip_prefix(PREFIX)?.split_once(TIME)?;
         let steps = steps.split_terminator(',').take(MAX_STEPS + 1);
         let steps: Vec<Step> = steps.map(Step::parse).collect::<Option<_>>()?;

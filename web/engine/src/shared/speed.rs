@@ -110,8 +110,8 @@ mod tests {
         let second = Micros::from_secs(1);
         assert!(
             speeds
-                .windows(2)
-                .all(|pair| pair[0].simulated(second) < pair[1].simulated(second))
+                .array_windows()
+                .all(|[one, next]| one.simulated(second) < next.simulated(second))
         );
         let words: Vec<_> = speeds.iter().map(ToString::to_string).collect();
         for wanted in ["1/20 ×", "1 ×", "10 ×", "100 ×"] {

@@ -162,7 +162,7 @@ fn nomad_cools_down(subject: Subject) -> Finding {
     let policy = nomad(subject, NomadSettings::default());
     let sizes = sizes(&policy, 60, |size, _| busy(size, 750));
     let changes = changes(&sizes);
-    let hasty = changes.windows(2).find(|pair| pair[1] - pair[0] < 300);
+    let hasty = changes.array_windows().find(|[one, next]| next - one < 300);
     ensure(changes.len() > 1 && hasty.is_none(), || {
         format!("actions at {changes:?}")
     })

@@ -81,7 +81,7 @@ fn a_part_of_the_wait_is_drawn_by_lot_and_the_lot_is_in_the_seed() {
             .iter()
             .all(|wait| (secs(12)..=secs(20)).contains(wait))
     );
-    assert!(waits.windows(2).all(|pair| pair[0] != pair[1]));
+    assert!(waits.array_windows().all(|[one, next]| one != next));
     assert_eq!(waits, (0..20).map(|seed| wait(seed, 1)).collect::<Vec<_>>());
 }
 

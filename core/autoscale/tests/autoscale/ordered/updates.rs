@@ -1,5 +1,7 @@
 //! Rolling updates: nodes come and go, and the fleet stays as large as it was ordered.
 
+use std::assert_matches;
+
 use quorate_autoscale::controller::{Controller, ControllerSettings, Effect, Input};
 use quorate_autoscale::{Action, Observation, State, decide};
 
@@ -154,13 +156,10 @@ fn a_drain_is_not_called_off_because_the_platform_does_not_know_of_it() {
         let effects = controller.step(at(second), Input::Observed(seen)).unwrap();
         effects.orders.clone()
     };
-    assert!(matches!(
-        see(0, fleet(4, 0, 0, 100))[..],
-        [Effect::Drain { .. }]
-    ));
+    assert_matches!(see(0, fleet(4, 0, 0, 100))[..], [Effect::Drain { .. }]);
     assert!(see(15, fleet(3, 0, 1, 500)).is_empty());
-    assert!(matches!(
+    assert_matches!(
         see(30, fleet(3, 0, 1, 900))[..],
         [Effect::CancelDrain { .. }]
-    ));
+    );
 }

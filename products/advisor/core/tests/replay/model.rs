@@ -1,5 +1,7 @@
 //! What the model does with a load, tick by tick.
 
+use std::assert_matches;
+
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Metric, NodeState, Policy};
 use quorate_advisor::{
@@ -183,7 +185,7 @@ fn a_model_that_cannot_be_played_is_refused() {
         bounds: Bounds::new(1, 10_001).unwrap(),
         ..model
     };
-    assert!(matches!(refused(huge), ModelError::Bounds(_)));
+    assert_matches!(refused(huge), ModelError::Bounds(_));
     let error = Replay::new(model, 1, Micros::ZERO).unwrap_err();
     assert_eq!(error, ModelError::NoInterval);
 }

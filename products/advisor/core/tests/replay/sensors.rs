@@ -1,5 +1,7 @@
 //! Tests of the metrics that a policy gets through the sensors of a replay.
 
+use std::assert_matches;
+
 use quorate::Micros;
 use quorate::autoscale::{Metric, NodeState, Observation, Policy};
 use quorate_advisor::study::Inputs;
@@ -204,5 +206,5 @@ fn sensors_are_a_preset_with_changes_and_have_limits() {
         ..Model::default()
     };
     let refusal = Replay::new(model, 1, TICK).unwrap_err();
-    assert!(matches!(refusal, ModelError::Sensors(_)), "{refusal}");
+    assert_matches!(refusal, ModelError::Sensors(_), "{refusal}");
 }

@@ -1,5 +1,6 @@
 //! Policies side by side: the scores, the series, the moments, and one decision explained.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use quorate::Micros;
@@ -265,10 +266,7 @@ fn a_comparison_that_makes_no_sense_is_refused() {
             ..options
         };
         let error = refused(&contenders(), options);
-        assert!(matches!(
-            error,
-            ComparisonError::Points(_) | ComparisonError::Kept(_)
-        ));
+        assert_matches!(error, ComparisonError::Points(_) | ComparisonError::Kept(_));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Which points are played, and what is said of those that are not.
 
+use std::assert_matches;
+
 use quorate::autoscale::Policy;
 use quorate_advisor::comparison::{ComparisonOptions, Contender, Recording, compare};
 use quorate_advisor::sweep::{
@@ -200,10 +202,10 @@ fn refused_points_can_be_left_out() {
 
 #[test]
 fn a_search_that_makes_no_sense_is_refused() {
-    assert!(matches!(
+    assert_matches!(
         search(&[], SweepOptions::default()),
         Err(SweepError::NoSettings)
-    ));
+    );
     let twice = ["/strategy/cover=1", "/strategy/cover=2"];
     assert_eq!(
         refused(&twice),
@@ -226,7 +228,7 @@ fn a_search_that_makes_no_sense_is_refused() {
         ..SweepOptions::default()
     };
     let error = search(&["/strategy/cover=1"], options).unwrap_err();
-    assert!(matches!(error, SweepError::Split { ticks: 288, .. }));
+    assert_matches!(error, SweepError::Split { ticks: 288, .. });
 }
 
 #[test]

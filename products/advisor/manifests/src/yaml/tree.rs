@@ -30,7 +30,7 @@ pub(crate) fn documents(text: &str) -> Result<Vec<Node>, (Place, YamlFault)> {
 ///
 /// A decoder drops the mark, but `fs::read_to_string` and Node's `readFileSync` leave it in the text.
 pub(crate) fn split_mark(text: &str) -> (&str, &str) {
-    let rest = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let rest = text.trim_prefix('\u{feff}');
     text.split_at(text.len() - rest.len())
 }
 

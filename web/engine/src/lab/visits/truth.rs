@@ -1,5 +1,7 @@
 //! Tests of moments at which the page's text could contradict what the stage shows.
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, TimedAction};
 
@@ -197,9 +199,7 @@ fn the_headline_and_the_goal_agree_on_a_tombstone_that_returns_from_a_disk() {
         picture.snapshot.status,
         "The tombstone of “milk” is partly pruned.\nIt is still on n1."
     );
-    assert!(
-        matches!(picture.story.unwrap().goal, Some(Goal::Open(text)) if text.ends_with("still there."))
-    );
+    assert_matches!(picture.story.unwrap().goal, Some(Goal::Open(text)) if text.ends_with("still there."));
 }
 
 #[test]
@@ -241,10 +241,7 @@ fn the_goal_of_elections_asks_for_a_write_only_while_the_minority_has_a_leader()
         (1_000, "Heal, and cut the leader off again."),
     ] {
         let goal = visit.skip(millis).story.unwrap().goal;
-        assert!(
-            matches!(&goal, Some(Goal::Open(text)) if text.ends_with(advice)),
-            "{goal:?}"
-        );
+        assert_matches!(&goal, Some(Goal::Open(text)) if text.ends_with(advice));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Each goal is met by a route other than its solution, narrowly missed by another, and met by "Show me".
 
+use std::assert_matches;
+
 use quorate_base::{Micros, NodeId};
 use quorate_sim::Action;
 use quorate_testing::sweep;
@@ -48,10 +50,10 @@ fn every_goal_begins_open_is_met_by_its_solution_and_survives_a_link() {
             let mut visit = turn(subject, offset);
             assert!(visit.headline().starts_with("Your turn"), "{subject:?}");
             assert_fits(&visit.headline());
-            assert!(matches!(goal(&mut visit), Goal::Open(_)), "{subject:?}");
+            assert_matches!(goal(&mut visit), Goal::Open(_), "{subject:?}");
             visit.watch(Request::ShowMe);
             let met = goal(&mut visit);
-            assert!(matches!(met, Goal::Met(_)), "{subject:?}: {met:?}");
+            assert_matches!(met, Goal::Met(_), "{subject:?}: {met:?}");
             assert!(!visit.headline().starts_with("Your turn"), "{subject:?}");
 
             let mut other = Visit::of(subject);
@@ -69,10 +71,7 @@ fn a_removal_wins_on_the_offline_replica_that_made_the_add() {
             .into_iter()
             .chain(edits)
             .chain([switch(N2, true)]);
-        assert!(matches!(
-            after(Subject::Merges, offset, route),
-            Goal::Met(_)
-        ));
+        assert_matches!(after(Subject::Merges, offset, route), Goal::Met(_));
     });
 }
 
@@ -84,11 +83,9 @@ fn a_removal_that_has_not_seen_the_add_or_comes_without_one_does_not_win() {
             .into_iter()
             .chain(edits)
             .chain([switch(N2, true)]);
-        assert!(
-            matches!(after(Subject::Merges, offset, route), Goal::Open(text) if text.starts_with("The add won"))
-        );
+        assert_matches!(after(Subject::Merges, offset, route), Goal::Open(text) if text.starts_with("The add won"));
         let only_removed = after(Subject::Merges, offset, [Gesture::Act(remove(N1, MILK))]);
-        assert!(matches!(only_removed, Goal::Open(_)));
+        assert_matches!(only_removed, Goal::Open(_));
     });
 }
 
@@ -97,9 +94,9 @@ fn the_replicas_prune_by_themselves_once_n3_is_back() {
     sweep(SEEDS, |offset| {
         let mut visit = turn(Subject::Tombstones, offset);
         visit.gesture(switch(N3, true));
-        assert!(matches!(goal(&mut visit), Goal::Open(_)));
+        assert_matches!(goal(&mut visit), Goal::Open(_));
         visit.skip(25_000);
-        assert!(matches!(goal(&mut visit), Goal::Met(_)));
+        assert_matches!(goal(&mut visit), Goal::Met(_));
     });
 }
 
@@ -109,9 +106,7 @@ fn pruning_just_after_reconnecting_is_too_early() {
         let mut visit = turn(Subject::Tombstones, offset);
         visit.ask(Request::Gesture(switch(N3, true)));
         visit.gesture(Gesture::PruneAll);
-        assert!(
-            matches!(goal(&mut visit), Goal::Missed(text) if text.starts_with("n3 needed the full state"))
-        );
+        assert_matches!(goal(&mut visit), Goal::Missed(text) if text.starts_with("n3 needed the full state"));
     });
 }
 
@@ -130,19 +125,17 @@ fn healed_after(fault: Action, millis: u64, offset: u64) -> Goal {
 fn a_write_of_the_minority_survives_until_the_others_elect_a_leader() {
     sweep(SEEDS, |offset| {
         let fault = || partition(&[N1, N4, N5], &[N2, N3]);
-        assert!(matches!(
+        assert_matches!(
             healed_after(Action::Isolate { node: N3 }, 100, offset),
             Goal::Met(_)
-        ));
+        );
         let last = (1..100)
             .take_while(|it| matches!(healed_after(fault(), 10 * it, offset), Goal::Met(_)))
             .last();
         let millis = 10 * last.unwrap();
         // The turn runs at a twentieth of real time, so the visitor has more than five seconds.
         assert!(millis > 250, "{millis}");
-        assert!(
-            matches!(healed_after(fault(), millis + 10, offset), Goal::Missed(text) if text.starts_with("C is lost"))
-        );
+        assert_matches!(healed_after(fault(), millis + 10, offset), Goal::Missed(text) if text.starts_with("C is lost"));
     });
 }
 
@@ -150,7 +143,7 @@ fn a_write_of_the_minority_survives_until_the_others_elect_a_leader() {
 fn a_write_of_the_majority_does_not_count() {
     sweep(SEEDS, |offset| {
         let missed = healed_after(Action::Isolate { node: N1 }, 100, offset);
-        assert!(matches!(missed, Goal::Missed(text) if text.contains("never in danger")));
+        assert_matches!(missed, Goal::Missed(text) if text.contains("never in danger"));
     });
 }
 
@@ -171,9 +164,7 @@ fn tuned(cooldown: u64, startup: u64, offset: u64) -> Goal {
 #[test]
 fn a_faster_boot_meets_the_goal_with_a_longer_cooldown() {
     sweep(SEEDS, |offset| {
-        assert!(
-            matches!(tuned(40, 10, offset), Goal::Met(text) if text.starts_with("66 s. The second order comes at 1:30"))
-        );
+        assert_matches!(tuned(40, 10, offset), Goal::Met(text) if text.starts_with("66 s. The second order comes at 1:30"));
     });
 }
 

@@ -182,8 +182,8 @@ fn prunes_safely(lab: &Lab, _: Micros) -> Goal {
         .collect();
     let is_pruned = stores.iter().all(|store| removals(store).is_empty());
     let have_all_seen = stores
-        .windows(2)
-        .all(|pair| pair[0].context() == pair[1].context());
+        .array_windows()
+        .all(|[one, next]| one.context() == next.context());
     match absence(lab) {
         // All three nodes must be running, because one that is down may still have the tombstone on its disk.
         _ if is_pruned && have_all_seen && stores.len() == 3 => Goal::Met(
