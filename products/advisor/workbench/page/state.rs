@@ -426,8 +426,13 @@ impl State {
     fn take(self, dropped: &Dropped) {
         let earlier = self.settings.read_untracked().own.clone();
         self.change_files(|settings| settings.take(dropped));
-        // A file can be new to the worker although the settings name it already.
-        self.repeat_job();
+        // A file can be new to the worker although the settings name it already. Refused files change nothing.
+        if !(dropped.recordings.is_empty()
+            && dropped.autoscalers.is_empty()
+            && dropped.workloads.is_empty())
+        {
+            self.repeat_job();
+        }
         let (count, own) = (
             dropped.autoscalers.len(),
             self.settings.read_untracked().own.clone(),
