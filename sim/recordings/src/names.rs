@@ -149,6 +149,11 @@ pub(crate) fn other_quantity(name: &str) -> Option<&'static str> {
         "rtt",
         "ttfb",
         "responsetime",
+        "antwortzeit",
+        "latenz",
+        "latence",
+        "latencia",
+        "latência",
     ]) || has(&["time"]) && has(&["response", "request", "taken", "processing"]);
     // The count of a latency histogram is a number of requests.
     if is_duration && !has(&["count", "hits", "cpu"]) {

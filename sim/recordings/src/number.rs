@@ -286,22 +286,35 @@ fn multiple(unit: &str) -> (i32, u64, &str) {
 }
 
 /// How many seconds the numbers are for, if a name or a unit says that they are rates: `req/s`,
-/// `requests per minute`, `rpm`.
+/// `requests per minute`, `rpm`, `Anfragen pro Sekunde`. A note may follow, as in `requests/s (prod)`.
 pub(crate) fn seconds_of_rate(name: &str) -> Option<u64> {
     let name = name.to_ascii_lowercase();
-    let name = name.trim_end_matches([')', ']', ' ']);
+    let before_note = |start: &str| name.split_once(start).map(|(before, _)| before);
+    let shortened = [" (", " [", " - "].into_iter().filter_map(before_note);
+    [name.as_str()]
+        .into_iter()
+        .chain(shortened)
+        .find_map(rate_at_end)
+}
+
+fn rate_at_end(name: &str) -> Option<u64> {
+    let name = name.trim_end_matches([')', ']', ' ', '.']);
     let rest = name.trim_end_matches(char::is_alphabetic);
     let unit = &name[rest.len()..];
     let before = rest.trim_end_matches([' ', '_', '-']);
-    let is_per = before.ends_with('/')
-        || (before.strip_suffix("per")).is_some_and(|rest| !rest.ends_with(char::is_alphabetic));
+    let word_before = before.rsplit(|it: char| !it.is_alphabetic()).next();
+    let is_per =
+        before.ends_with('/') || matches!(word_before, Some("per" | "pro" | "por" | "par"));
     match unit {
         "rps" | "qps" | "tps" | "reqps" | "ops" => Some(1),
         "rpm" => Some(60),
-        "s" | "sec" | "secs" | "second" if is_per => Some(1),
-        "m" | "min" | "minute" if is_per => Some(60),
-        "h" | "hour" if is_per => Some(3_600),
-        "d" | "day" if is_per => Some(86_400),
+        _ if !is_per => None,
+        "s" | "sec" | "secs" | "second" | "sek" | "sekunde" | "seg" | "segundo" | "seconde" => {
+            Some(1)
+        }
+        "m" | "min" | "minute" | "minuto" => Some(60),
+        "h" | "hour" | "std" | "stunde" | "hora" | "heure" => Some(3_600),
+        "d" | "day" | "tag" | "dia" | "día" | "jour" => Some(86_400),
         _ => None,
     }
 }

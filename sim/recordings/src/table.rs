@@ -66,8 +66,10 @@ impl Minute {
             return Self::default();
         };
         let seconds = 10 * i64::from(tens) + i64::from(ones) - 11 * i64::from(b'0');
-        let has_both = minute.len() == 16 && tens.is_ascii_digit() && ones.is_ascii_digit();
-        let begin = has_both.then_some((clock, Instant(time - seconds * 1_000_000)));
+        // In a time such as `5. April 2026 00:15`, which is as long, the last two digits are minutes.
+        let is_usual = minute.len() == 16 && minute[4] == b'-' && minute[13] == b':';
+        let has_seconds = is_usual && tens.is_ascii_digit() && ones.is_ascii_digit();
+        let begin = has_seconds.then_some((clock, Instant(time - seconds * 1_000_000)));
         Self {
             text: minute.to_vec(),
             begin,

@@ -99,6 +99,19 @@ fn explain(part: &Part, file: &File, error: OpenError) -> Unread {
     let (mut problem, mut remedies) = (Problem::refusal(name, &error), Vec::new());
     match error {
         OpenError::Unclear(unclear) => {
+            // A file with a question replaces the recording, so one that no answer can save is refused first.
+            let refusal = |choice| match read(&answers::with(part, choice), file) {
+                Err(error @ OpenError::Refused(_)) => Some(error),
+                _ => None,
+            };
+            let refusals: Option<Vec<_>> = unclear
+                .answers
+                .iter()
+                .map(|it| refusal(&it.choice))
+                .collect();
+            if let Some(error) = refusals.and_then(|all| all.into_iter().next()) {
+                return explain(part, file, error);
+            }
             problem = question(&sentence(&unclear.what));
             for answer in &unclear.answers {
                 let label = match &answer.choice {

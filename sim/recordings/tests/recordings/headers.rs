@@ -73,3 +73,30 @@ fn a_joined_file_may_repeat_its_byte_order_mark() {
     let text = "\u{feff}\"time\",requests\n08:00,1\n08:01,2\n\u{feff}\"time\",requests\n08:02,3\n";
     assert_eq!(requests(&opened(text)), [1, 2, 3]);
 }
+
+#[test]
+fn a_rate_is_recognized_in_other_languages_and_before_a_note() {
+    for (name, in_a_minute) in [
+        ("requests/s (prod)", 120),
+        ("requests/s - prod", 120),
+        ("Anfragen pro Sekunde", 120),
+        ("Anfragen/Sek.", 120),
+        ("Requisições por segundo", 120),
+        ("Requêtes par seconde", 120),
+        ("Anfragen (prod)", 2),
+    ] {
+        let text = table(&format!("time,{name}"), &["2", "2", "2"]);
+        assert_eq!(requests(&opened(&text)), [in_a_minute; 3], "{name}");
+    }
+}
+
+#[test]
+fn minutes_stay_minutes_however_long_the_date_is() {
+    for month in ["Mai", "März", "April", "August", "Oktober", "September"] {
+        for day in [5, 15] {
+            let row = |minute| format!("{day}. {month} 2026 00:{minute:02};7\n");
+            let text = format!("Zeit;Anfragen\n{}", [0, 15, 30, 45].map(row).concat());
+            assert_eq!(opened(&text).trace.step().0, 900_000_000, "{text}");
+        }
+    }
+}
