@@ -12,6 +12,7 @@ use leptos::prelude::*;
 use crate::lab::state::LabState;
 use crate::lab::turns;
 use crate::shared::icon::{Icon, IconName};
+use crate::subject::Subject;
 
 pub use card::story_or_exercise;
 
@@ -39,11 +40,16 @@ impl LabState {
     }
 }
 
-/// The dialog. Its content loads when it first opens, and then stays, so closing it loses nothing.
+/// The dialog. Its content loads when it first opens, and then stays, so closing it loses nothing. Another subject
+/// gets a blank form, because its exercise would inherit permits that nobody has chosen for it.
 pub fn dialog() -> AnyView {
     let state = expect_context::<LabState>();
     let IsFormOpen(is_open) = expect_context();
-    let was_opened = Memo::new(move |before| is_open.get() || before == Some(&true));
+    let opened_for = Memo::new(move |before: Option<&Option<Subject>>| {
+        let subject = Some(state.subject.get());
+        subject.filter(|_| is_open.get() || before == Some(&subject))
+    });
+    let was_opened = Memo::new(move |_| opened_for.get().is_some());
     let node = NodeRef::<Dialog>::new();
     Effect::new(move |_| match (is_open.get(), node.get()) {
         // `show_modal` fails only for a dialog that is not in the document.

@@ -69,9 +69,17 @@ pub fn no_value_has_two_encodings() {
             let mut bad = sample.bytes.clone();
             bad[bit / 8] ^= 1 << (bit % 8);
             let bad = framed(sample.kind, &bad);
-            if let Some(again) = (sample.again)(&bad) {
+            if let Some(again) = (sample.again)(&bad)
+                && !is_request_with_plain_flags(&sample, &bad)
+            {
                 assert_eq!(again, bad, "{}, bit {bit}", sample.name);
             }
         }
     }
+}
+
+/// The format gives the flags of a sync request a second form: a last field. The rest must still be the only encoding.
+fn is_request_with_plain_flags(sample: &Sample, bytes: &[u8]) -> bool {
+    let without_last_field = framed(sample.kind, &bytes[..bytes.len() - 1]);
+    sample.name == "greeting" && (sample.again)(&without_last_field) == Some(without_last_field)
 }
