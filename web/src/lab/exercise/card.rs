@@ -122,7 +122,7 @@ fn explanation(Standing { grade, progress }: &Standing, exercise: &ExerciseView)
         (_, Some(obstacle), _) => sentence(obstacle),
         (.., Outcome::Met) => "The link to this moment is your answer.".into(),
         _ if exercise.needs_whole_run => format!("The whole run counts, up to {} s.", grade.at),
-        _ => String::new(),
+        _ => "This moment counts: let it run, or go back.".into(),
     }
 }
 

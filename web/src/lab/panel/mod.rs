@@ -87,12 +87,20 @@ pub fn Side() -> impl IntoView {
             {COMMON_TABS.map(common).collect_view()}
         }
     };
+    // An exercise has its faults on its card.
+    let contents = move || {
+        if state.is_exercise() {
+            "speed, events, scenarios"
+        } else {
+            "faults, speed, events, scenarios"
+        }
+    };
     view! {
         <section class="side" aria-label="Explanation" node_ref=side>
             {card(state)}
             <div class="fold">
                 <button type="button" aria-expanded=move || is_advanced.get().to_string() on:click=toggle>
-                    "Advanced "<span class="sub">"faults, speed, events, scenarios"</span>
+                    "Advanced "<span class="sub">{contents}</span>
                 </button>
             </div>
             {move || is_advanced.get().then(folds)}
