@@ -32,8 +32,13 @@ fn without_comments(mut json: Vec<u8>) -> Vec<u8> {
             line.fill(b' ');
         }
     }
+    let line_ends: Vec<usize> = memchr::memchr_iter(b'\n', &json).collect();
     // It stops at a stray slash, which the parser then reports with its line.
     let _ = json_strip_comments::strip_slice(&mut json);
+    // It also blanks the line ends inside a block comment.
+    for at in line_ends {
+        json[at] = b'\n';
+    }
     json
 }
 

@@ -31,7 +31,7 @@ test("the election after a kill says why it started early", CI, async ({ lab, pa
   await expect(lab.headline).toContainText("n1 wins term 1");
   const faults = page.getByRole("group", { name: "Faults" });
   await faults.getByRole("button", { name: "Kill" }).click();
-  await expect(lab.node("n1")).toHaveAccessibleName(/crashed/i);
+  await expect(lab.node("n1")).toHaveAccessibleName(/killed/i);
   // The kill has started the clock, and the election is soon over.
   await lab.moveTo(1.405);
   await expect(faults.getByRole("button", { name: "Kill" })).toBeDisabled();
