@@ -55,7 +55,8 @@ export class Workbench {
   /** Waits until the headline and the advice are those of the current settings. */
   async tuned() {
     await this.settled();
-    await expect(this.button("Cancel tuning")).toBeHidden();
+    // A development build can tune for over a minute while CI compiles beside it.
+    await expect(this.button("Cancel tuning")).toBeHidden({ timeout: 240_000 });
   }
 
   /** The minutes of overload, billed replica-hours, cost and so on, in one row of the advice. */
