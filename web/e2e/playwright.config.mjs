@@ -11,7 +11,7 @@ export default defineConfig({
   fullyParallel: false,
   workers: 1,
   // This only ends a test that hangs. On a busy machine, one with several page loads or scans takes minutes.
-  timeout: 360_000,
+  timeout: 720_000,
   expect: { timeout: 60_000 },
   reporter: "list",
   // `tests/tags.mjs` explains the tags.

@@ -67,22 +67,24 @@ for (const count of [3, 5, 9]) {
   });
 }
 
-test("a kill and a crash have their own labels and failover times", async ({ page }) => {
-  const lab = new Lab(page, { isAdvanced: false });
+test("a kill and a crash have their own labels and failover times", async ({ context }) => {
   const millis = [];
   for (const [fault, label] of [["Kill", "Killed"], ["Crash", "Crashed"]]) {
-    await page.goto("about:blank");
+    // A tab remembers its run.
+    const page = await context.newPage();
+    const lab = new Lab(page, { isAdvanced: false });
     await lab.open("#elections");
     await lab.follow("Explore freely");
     await page.getByRole("button", { name: fault, exact: true }).click();
     await expect(lab.node("n1")).toHaveAccessibleName(new RegExp(label));
     await expect(lab.headline).toContainText(/Failover took \d+ ms/);
     millis.push(Number(/took (\d+)/.exec(await lab.headline.textContent())?.[1]));
+    await page.close();
   }
   expect(millis[0]).toBeLessThan(millis[1]);
 });
 
-test("a tap beside a message names it, and regions list their nodes", async ({ page }) => {
+test("regions list their nodes", async ({ page }) => {
   const lab = new Lab(page);
   const regions = [{ name: "west", delay_to: { east: 40_000 } }, { name: "east", nodes: [3] }];
   await lab.open("#elections");
@@ -90,8 +92,10 @@ test("a tap beside a message names it, and regions list their nodes", async ({ p
   await lab.explain("Elections");
   const listed = page.getByRole("list", { name: "Regions" }).getByRole("listitem");
   await expect(listed).toHaveText(["west n1, n5", "east n2, n3, n4"]);
+});
 
-  await page.goto("about:blank");
+test("a tap beside a message names it", async ({ page }) => {
+  const lab = new Lab(page);
   await lab.open("#elections");
   await lab.story.getByRole("button", { name: "Step 7:" }).click();
   await expect(page.locator(".message-hit")).toHaveCount(4);

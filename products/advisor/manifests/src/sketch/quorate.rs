@@ -1,7 +1,7 @@
 //! Approximates the strategy `quorate` for an export, as a fixed CPU target.
 //!
 //! The strategy forecasts the load and keeps spare capacity, or *headroom*, above it. Other autoscalers have no
-//! forecast, so only the headroom that is proportional to the load carries over. A note names each setting that is lost.
+//! forecast, so only the headroom that is proportional to the load carries over. A note names each lost setting.
 
 use quorate_autoscale::quorate::QuorateSettings;
 

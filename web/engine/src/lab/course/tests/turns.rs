@@ -135,7 +135,8 @@ fn a_write_of_the_minority_survives_until_the_others_elect_a_leader() {
         let millis = 10 * last.unwrap();
         // The turn runs at a twentieth of real time, so the visitor has more than five seconds.
         assert!(millis > 250, "{millis}");
-        assert_matches!(healed_after(fault(), millis + 10, offset), Goal::Missed(text) if text.starts_with("C is lost"));
+        let goal = healed_after(fault(), millis + 10, offset);
+        assert_matches!(goal, Goal::Missed(text) if text.starts_with("C is lost"));
     });
 }
 
@@ -164,7 +165,8 @@ fn tuned(cooldown: u64, startup: u64, offset: u64) -> Goal {
 #[test]
 fn a_faster_boot_meets_the_goal_with_a_longer_cooldown() {
     sweep(SEEDS, |offset| {
-        assert_matches!(tuned(40, 10, offset), Goal::Met(text) if text.starts_with("66 s. The second order comes at 1:30"));
+        let goal = tuned(40, 10, offset);
+        assert_matches!(goal, Goal::Met(text) if text.starts_with("66 s. The second order comes at 1:30"));
     });
 }
 
