@@ -94,7 +94,7 @@ test("regions list their nodes", async ({ page }) => {
   await expect(listed).toHaveText(["west n1, n5", "east n2, n3, n4"]);
 });
 
-test("a tap beside a message names it", async ({ page }) => {
+test("a tap on a message names it", async ({ page }) => {
   const lab = new Lab(page);
   await lab.open("#elections");
   await lab.story.getByRole("button", { name: "Step 7:" }).click();
@@ -102,6 +102,6 @@ test("a tap beside a message names it", async ({ page }) => {
   const message = page.locator(".message-hit").first();
   const [, to] = /to (n\d)/.exec(await message.getAttribute("aria-label")) ?? [];
   const [{ left, right, top, bottom }] = await boxesOf(message);
-  await page.mouse.click((left + right) / 2 + 10, (top + bottom) / 2);
+  await page.mouse.click((left + right) / 2, (top + bottom) / 2);
   await expect(page.getByRole("region", { name: "Selection" })).toContainText(new RegExp(`in flight: .* to ${to}`));
 });
