@@ -34,7 +34,7 @@ pub fn read(text: &str, order: DateOrder) -> Option<Moment> {
 }
 
 /// Beginnings of the names of months in a few languages.
-const MONTHS: [(&str, i8); 27] = [
+const MONTHS: [(&str, i8); 32] = [
     ("jan", 1),
     ("ene", 1),
     ("feb", 2),
@@ -43,6 +43,7 @@ const MONTHS: [(&str, i8); 27] = [
     ("mar", 3),
     ("mär", 3),
     ("mrt", 3),
+    ("mrz", 3),
     ("apr", 4),
     ("avr", 4),
     ("abr", 4),
@@ -57,11 +58,15 @@ const MONTHS: [(&str, i8); 27] = [
     ("aoû", 8),
     ("ago", 8),
     ("sep", 9),
+    ("set", 9),
     ("oct", 10),
     ("okt", 10),
+    ("out", 10),
     ("nov", 11),
     ("dec", 12),
     ("dez", 12),
+    ("déc", 12),
+    ("dic", 12),
 ];
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 /// Names of time zones that mean one offset from UTC, in hours.
@@ -85,8 +90,8 @@ const ZONES: [(&str, i64); 17] = [
     ("eest", 3),
 ];
 /// Words that stand between the parts and say nothing.
-const FILLERS: [&str; 11] = [
-    "t", "at", "of", "um", "uhr", "st", "nd", "rd", "th", "m", "h",
+const FILLERS: [&str; 12] = [
+    "t", "at", "of", "de", "um", "uhr", "st", "nd", "rd", "th", "m", "h",
 ];
 
 /// What has been found, and what has not been looked at.
@@ -346,6 +351,7 @@ mod tests {
             "16/06/25 20:00",
             "16 Jun 2025 20:00",
             "16. Juni 2025 20:00 Uhr",
+            "16 de junho de 2025 20:00",
             "16-Jun-25 08.00.00 PM",
             "June 16, 2025, 8:00 p.m.",
             "Jun 16, 2025 8 PM",
