@@ -98,6 +98,9 @@ test("a tap on a message names it", async ({ page }) => {
   const lab = new Lab(page);
   await lab.open("#elections");
   await lab.story.getByRole("button", { name: "Step 7:" }).click();
+  // The messages move until the step has reached its moment.
+  await expect(lab.story.locator("[aria-current]").getByRole("button", { name: "Step 7:" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
   await expect(page.locator(".message-hit")).toHaveCount(4);
   const message = page.locator(".message-hit").first();
   const [, to] = /to (n\d)/.exec(await message.getAttribute("aria-label")) ?? [];
