@@ -206,7 +206,7 @@ fn list(names: &[&String]) -> Result<Vec<Entry>, Failure> {
     Ok(answers)
 }
 
-/// Lists a folder by name. A student's folder without a file gets an entry too, so that nobody is left out.
+/// Lists a folder by name. A student's folder without a file gets an entry too, so that no student is left out.
 fn entries_of(folder: &Path) -> Result<Vec<Entry>, String> {
     let paths = fs::read_dir(folder).and_then(|all| all.map(|it| Ok(it?.path())).collect());
     let mut paths: Vec<PathBuf> = paths.map_err(|error| error.to_string())?;

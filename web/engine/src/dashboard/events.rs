@@ -155,7 +155,7 @@ fn push_action_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
             Event::Added(edit.node, element)
         });
     }
-    // A new worker has none of the faults of the one that it replaces, but nobody has repaired them.
+    // A new worker has none of the faults of the one that it replaces, but they were not repaired.
     let replaced = became(before, after, Node::is_booting);
     let changed = |condition| {
         let nodes = became(before, after, condition).into_iter();

@@ -1,4 +1,4 @@
-//! What the page needs to know about an exercise, its card, and the dialog "Set an exercise".
+//! The state of an exercise on the page, its card, and the dialog "Set an exercise".
 //!
 //! The engine enforces the rules of an exercise. The page only leaves out the controls that it would refuse.
 
@@ -41,7 +41,7 @@ impl LabState {
 }
 
 /// The dialog. Its content loads when it first opens, and then stays, so closing it loses nothing. Another subject
-/// gets a blank form, because its exercise would inherit permits that nobody has chosen for it.
+/// gets a blank form, because its exercise would inherit permits that were not chosen for it.
 pub fn dialog() -> AnyView {
     let state = expect_context::<LabState>();
     let IsFormOpen(is_open) = expect_context();
