@@ -3,10 +3,10 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use quorate_tag_store::{ClusterConfig, LogFiles, TagStore, TagStoreError};
-use quorate_replica::Mutation;
 use quorate_base::{Micros, NodeId};
+use quorate_replica::Mutation;
 use quorate_replica::keyspace::{Operation, TagValue};
+use quorate_tag_store::{ClusterConfig, LogFiles, TagStore, TagStoreError};
 
 use cpu_time::ThreadTime;
 use peak_alloc::PeakAlloc;

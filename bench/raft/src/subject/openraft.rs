@@ -13,7 +13,8 @@ use std::sync::Arc;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError};
 use openraft::network::RPCOption;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, StreamAppendResult, VoteRequest,
+    VoteResponse,
 };
 use openraft::type_config::alias::{EntryOf, SnapshotOf, VoteOf};
 use openraft::{
@@ -252,13 +253,14 @@ impl RaftNetworkV2<Types> for Connection {
         &mut self,
         request: AppendEntriesRequest<Types>,
         _: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+    ) -> Result<AppendResult<Types>, RPCError<Types>> {
         let request = self.cluster.transmit(request);
         let response = self.node().raft().append_entries(request).await;
         self.cluster.progress.notify_one();
-        Ok(self
-            .cluster
-            .transmit(response.expect("the node is running")))
+        // Only this form has an encoding. It lacks the hint about a conflict, and no log conflicts here.
+        let response: StreamAppendResult<Types> =
+            response.expect("the node is running").map_err(Into::into);
+        Ok(self.cluster.transmit(response).map_err(Into::into))
     }
 
     async fn vote(
