@@ -69,7 +69,7 @@ enum Command {
     Api(api::Options),
     /// Check the rules of ARCHITECTURE.md that a program can check
     Tidy,
-    /// Build the page into dist/
+    /// Build the site, with the npm tarball, into dist/
     Build(page::BuildOptions),
     /// Build the npm package into npm/dist/ and pack it into a tarball
     Pack(pack::PackOptions),

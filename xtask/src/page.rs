@@ -9,9 +9,9 @@ use clap::Args;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
-use crate::process;
 use crate::tools::{TRUNK_BINDGEN_VERSION, Tool, Toolbox};
 use crate::workspace::Workspace;
+use crate::{pack, process, site};
 
 /// What a build of the page needs.
 pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
@@ -68,14 +68,17 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     process::hand_over_to(&mut trunk)
 }
 
-/// Builds the release page into `dist/`, setting up what is missing.
+/// Builds the release site with the npm package into `dist/`, setting up what is missing.
 pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Result<(), Error> {
-    let tools = Toolbox::complete(workspace, tools(Profile::Release))?;
+    let needed = [tools(Profile::Release), pack::tools(Profile::Release)];
+    let tools = Toolbox::complete(workspace, &needed.concat())?;
     let mut trunk = trunk(workspace, &tools, "build", Profile::Release)?;
     if let Some(url) = &options.public_url {
         trunk.args(["--public-url", url]);
     }
     process::run(&mut trunk)?;
+    let tarball = pack::pack(workspace, &tools, Profile::Release)?;
+    site::add_package(&workspace.path("dist"), &tarball)?;
     let Some(url) = &options.public_url else {
         return Ok(());
     };

@@ -9,7 +9,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{notices, pack, page, process};
+use crate::{notices, pack, page, process, site};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const CHECKSUMS: &str = "SHA256SUMS";
@@ -34,17 +34,18 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     empty_directory(&staged)?;
     let notices = notices::write(workspace, &tools)?;
 
-    page::build(workspace, &tools, profile)?;
-    let site = staged.join(format!("quorate-site-{VERSION}"));
-    copy_directory(&workspace.path("dist"), &site)?;
-    archive(workspace, &site, &notices, &files)?;
-
     pack::pack(workspace, &tools, profile)?;
     copy_directory(&notices, &workspace.path("npm/dist/notices"))?;
     let tarball = pack::archive(workspace, &tools, profile)?;
     // npm silently leaves out whatever `files` in its manifest does not cover.
     check_notices(&tarball)?;
     copy_into(&tarball, &files)?;
+
+    page::build(workspace, &tools, profile)?;
+    let folder = staged.join(format!("quorate-site-{VERSION}"));
+    copy_directory(&workspace.path("dist"), &folder)?;
+    site::add_package(&folder, &tarball)?;
+    archive(workspace, &folder, &notices, &files)?;
 
     for (package, program) in [("quorate-cli", "quorate"), ("quorate-tags", "quorate-tags")] {
         let mut cargo = cargo::command(workspace);

@@ -22,6 +22,8 @@ const SERVED: &str = "__TRUNK_ADDRESS__";
 const REPOSITORY: &str = "QUORATE_REPOSITORY";
 /// The pages of the manual to which the home page links.
 const MANUAL: [&str; 2] = ["manual/index.html", "manual/install.html"];
+/// The pages that show a command which installs the npm package.
+const INSTALLING: [&str; 2] = ["index.html", "manual/install.html"];
 const PLACEHOLDER: &str = include_str!("../../web/src/shared/building.html");
 /// The modules that trunk builds.
 const MODULES: [&str; 2] = ["quorate-web_bg.wasm", "quorate-engine_bg.wasm"];
@@ -68,6 +70,18 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     rest.arg(trunk_directory("TRUNK_DIST_DIR")?);
     // On Unix, `cargo run` replaces itself with this program, so trunk is the parent.
     background::start_for_parent(&mut rest)
+}
+
+/// Adds the npm tarball to a built site, and names it in the pages that show how to install it.
+pub(crate) fn add_package(site: &Path, tarball: &Path) -> Result<(), Error> {
+    let name = tarball.file_name().unwrap_or_default();
+    fs::copy(tarball, site.join(name)).map_err(Error::file(tarball))?;
+    let tag = format!(r#"<html data-package="{}""#, name.display());
+    for page in INSTALLING.map(|page| site.join(page)) {
+        let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
+        fs::write(&page, html.replacen("<html", &tag, 1)).map_err(Error::file(&page))?;
+    }
+    Ok(())
 }
 
 /// Makes the modules of a release compress better, and tells the progress bars of their pages the total size.
@@ -235,6 +249,23 @@ mod tests {
         assert!(
             page.contains("failed to build: no &lt;npm&gt;") && !page.contains("still building")
         );
+    }
+
+    #[test]
+    fn a_site_with_the_package_has_its_file_and_names_it() {
+        let root = env::temp_dir().join(format!("quorate-package-{}", std::process::id()));
+        let (site, tarball) = (root.join("site"), root.join("quorate-1.2.3.tgz"));
+        let pages = ["index.html", "manual/install.html"];
+        write_pages(&site, &pages, include_str!("../../index.html")).unwrap();
+        fs::write(&tarball, "package").unwrap();
+        add_package(&site, &tarball).unwrap();
+        let read = |name| fs::read_to_string(site.join(name)).unwrap();
+        let (carried, pages) = (read("quorate-1.2.3.tgz"), pages.map(read));
+        fs::remove_dir_all(root).unwrap();
+        assert_eq!(carried, "package");
+        for page in pages {
+            assert!(page.contains(r#"<html data-package="quorate-1.2.3.tgz" lang="en""#));
+        }
     }
 
     #[test]

@@ -8,6 +8,22 @@ import { CI } from "./tags.mjs";
 // What a service worker fetches cannot be changed here.
 test.use({ serviceWorkers: "block" });
 
+test("a site with the npm package shows the command that installs it from there", CI, async ({ page, baseURL }) => {
+  const command = `curl -fLO ${new URL("/quorate-1.2.3.tgz", baseURL)} && npm install ./quorate-1.2.3.tgz`;
+  await page.route(/\/(manual\/install\.html)?$/, async (route) => {
+    const response = await route.fetch();
+    const html = (await response.text()).replaceAll(/quorate-[\d.]+tgz/g, "quorate-1.2.3.tgz");
+    await route.fulfill({ response, body: html.replace("<html", '<html data-package="quorate-1.2.3.tgz"') });
+  });
+  await page.goto("/");
+  await expect(page.locator(".command code:visible")).toHaveText(command);
+  await expect(page.locator(".install p:visible")).toContainText("no Rust");
+  await page.locator("label", { hasText: "Rust" }).click();
+  await expect(page.locator(".install p:visible")).toContainText("from a clone");
+  await page.goto("/manual/install.html");
+  await expect(page.locator("pre").first()).toHaveText(command);
+});
+
 async function expectNoData({ root }) {
   await expect(root.locator(".member.blank")).toHaveCount(5);
   await expect(root.locator(".tile button:enabled, .tile a, .tile figure > *, .flight")).toHaveCount(0);

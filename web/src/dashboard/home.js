@@ -20,6 +20,14 @@ byId("to-install").addEventListener("click", (event) => {
   byId("install").focus({ preventScroll: true });
 });
 
+// `cargo xtask build` adds the npm package to the site, and names its file here.
+const tarball = document.documentElement.dataset.package;
+if (tarball) {
+  byId("npm-command").textContent = `curl -fLO ${new URL(tarball, location.href).href} && npm install ./${tarball}`;
+  byId("from-source").classList.add("for-rust");
+  byId("from-site").hidden = false;
+}
+
 // The samples keep their language after a reload, and after a visit to a guide.
 try {
   const rust = /** @type {HTMLInputElement} */ (byId("rust"));

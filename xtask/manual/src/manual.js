@@ -19,6 +19,10 @@ const results = /** @type {HTMLElement} */ (dialog.querySelector("ol"));
 let searches = 0;
 
 for (const code of document.querySelectorAll("pre > code")) {
+  // Only the installation page of a site that carries the npm package has this attribute.
+  if (document.documentElement.dataset.package) {
+    code.textContent = code.textContent.replace("SITE/", () => new URL("..", import.meta.url).href);
+  }
   addCopyButton(code);
   // Without the library, the code stays plain.
   highlight(code).catch(() => {});
