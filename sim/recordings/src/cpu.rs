@@ -49,7 +49,7 @@ fn mentions(name: &str, parts: &[&str]) -> bool {
     parts.iter().any(|part| name.contains(part))
 }
 
-fn is_usage(name: &str) -> bool {
+pub(crate) fn is_usage(name: &str) -> bool {
     (mentions(name, &["cpu", "utiliz", "utilis", "millicore", "mcore"])
         || has_word(name, &["cores", "usage", "used", "util", "percent", "pct"]))
         && !mentions(name, &["mem", "byte"])

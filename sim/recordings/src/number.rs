@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 
 use super::choices::{Answer, Choice, DecimalSign, Question};
 use super::encoding;
+use super::names::has_word;
 use crate::rows::{FieldFault, count_milli, cut};
 
 /// Fewer numbers can all have three decimals by chance.
@@ -295,6 +296,14 @@ pub(crate) fn seconds_of_rate(name: &str) -> Option<u64> {
         .into_iter()
         .chain(shortened)
         .find_map(rate_at_end)
+}
+
+/// Whether a name has a rate's unit anywhere, or the word `rate`. That proves nothing: `rpm_downloads` is a count.
+pub(crate) fn may_be_rate(name: &str) -> bool {
+    let lowercase = name.to_ascii_lowercase();
+    let mut ends = lowercase.match_indices([' ', '_', '-', '.', ':', ',', '(', '[']);
+    has_word(name, &["rate", "irate", "rps", "qps"])
+        || ends.any(|(end, _)| rate_at_end(&lowercase[..end]).is_some())
 }
 
 fn rate_at_end(name: &str) -> Option<u64> {

@@ -7,7 +7,7 @@ use super::choices::{Answer, Choice, Choices, Meaning, Question, TimeUnit};
 use super::form::span;
 use super::spacing::Spacing;
 use super::time::YEARS;
-use super::{Found, Opened, Origin, names};
+use super::{Found, Opened, Origin, cpu, names, number};
 use crate::rows::Combine;
 
 /// The question to ask if the values do not look like a load.
@@ -21,11 +21,25 @@ pub(crate) fn of_values(found: &Found, spacing: Spacing, choices: &Choices) -> O
     };
     let name = found.name.split('{').next().unwrap_or_default();
     let is_irregular = matches!(spacing, Spacing::Irregular(_));
+    // CPU usage is a level, whatever its query calls it.
+    let is_cpu = choices.is_cpu() || cpu::is_usage(name);
     let mut question = match names::other_quantity(name) {
         Some(quantity) if choices.column.is_none() => Question {
             what: format!("`{name}` looks like {quantity}, not a load"),
             answers: vec![answer(found.meaning(), "replay it as the load anyway")],
         },
+        // Read as counts, rates in rows of five minutes would be 300 times too low.
+        _ if found.meaning() == Meaning::Counts && !is_cpu && number::may_be_rate(name) => {
+            Question {
+                what: format!(
+                    "`{name}` may be a rate, but does not end with a unit such as `/s` or `/min`"
+                ),
+                answers: vec![
+                    answer(Meaning::Rates, "the values are rates per second"),
+                    answer(Meaning::Counts, "the values are counts for each row"),
+                ],
+            }
+        }
         _ if is_irregular && found.meaning() == Meaning::Counts => Question {
             what: "the rows have no regular step".into(),
             answers: vec![

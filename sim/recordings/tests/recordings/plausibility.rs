@@ -162,3 +162,27 @@ fn the_first_column_is_not_always_the_time() {
         assert_eq!(opened(&text).trace.step(), MINUTE, "{text}");
     }
 }
+
+#[test]
+fn a_name_that_may_be_a_rate_is_never_read_as_counts_without_asking() {
+    let named = |name: &str| {
+        table(&format!("time,{name}"), 9, |n| {
+            format!("{},600", START + 300 * n)
+        })
+    };
+    for name in [
+        "rps_avg",
+        "rpsProd",
+        "requests/s prod",
+        "requests_per_second_avg",
+        "request_rate",
+        "sum(rate(http_requests_total[5m]))",
+    ] {
+        let text = named(name);
+        assert_eq!(requests(&answered(&text, "--numbers rates"))[0], 180_000);
+        assert_eq!(requests(&answered(&text, "--numbers counts"))[0], 600);
+    }
+    for name in ["separate_requests", "GET /s/orders", "rate(cpu_seconds)"] {
+        assert_eq!(requests(&opened(&named(name)))[0], 600, "{name}");
+    }
+}
