@@ -54,7 +54,8 @@ export class TagTabs {
   static async open(name, ...rest) {
     refuse(typeof name !== "string" || name === "", 'TagTabs.open takes a name, such as "photos"');
     const [option] = Object.keys(Object(rest[0]));
-    const advice = "it shares tags only among the tabs of this browser. To sync with peers, use TagHost";
+    const advice =
+      "it shares tags only among the tabs of this browser. To sync with a server, use a Doc, or with peers, TagHost";
     refuse(option, `TagTabs.open has no option \`${option}\`: ${advice}`);
     if (!hasLocks() || !globalThis.indexedDB) {
       throw new QuorateError("unsupported", "TagTabs needs a browser, and a page from HTTPS or localhost");
