@@ -68,6 +68,8 @@ pub use report::Report;
 pub use row::{Row, highest_percentile, seeds_for, shared_percentile};
 pub use saved::{Saved, Setup};
 pub use subject::Subject;
+#[doc(hidden)]
+pub use typed::read_number;
 pub use verdict::{Outcome, Verdict};
 
 use crate::notice::Recording;

@@ -11,6 +11,19 @@ pub(super) enum Refusal {
     Ambiguous(String),
 }
 
+/// Reads a number from zero to `max`, for a field of a page.
+///
+/// # Errors
+///
+/// Returns the message for the field, if the text is no such number or can mean two.
+pub fn read_number(typed: &str, max: f64) -> Result<f64, String> {
+    let parse = |text: &str| text.parse().ok().filter(|it| (0.0..=max).contains(it));
+    read(typed.trim(), parse).map_err(|refusal| match refusal {
+        Refusal::Invalid => format!("Type a number from 0 to {max}."),
+        Refusal::Ambiguous(question) => format!("This number is ambiguous: {question}."),
+    })
+}
+
 /// Reads a number that may have a unit. `parse` gets it without separators and with a decimal point, and returns its
 /// value if that is valid. So `5.000` is five thousand where only whole numbers are valid, and `90,500` has a fraction
 /// where thousands are too much.
@@ -71,4 +84,22 @@ fn short(text: &str) -> String {
         "{}{unit}",
         number.trim_end_matches('0').trim_end_matches('.')
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::read_number;
+
+    #[test]
+    fn a_field_takes_either_decimal_sign_and_asks_if_both_fit() {
+        for (typed, number) in [("100,5", 100.5), (" 100.5 ", 100.5), ("1.000,5", 1_000.5)] {
+            assert_eq!(read_number(typed, 1e4), Ok(number), "{typed}");
+        }
+        let question = read_number("1,500", 1e4).unwrap_err();
+        assert!(question.contains("1500 or 1.5"), "{question}");
+        for typed in ["", "-1", "10001", "NaN", "1,2,3", "many"] {
+            let message = "Type a number from 0 to 10000.".to_owned();
+            assert_eq!(read_number(typed, 1e4), Err(message), "{typed}");
+        }
+    }
 }

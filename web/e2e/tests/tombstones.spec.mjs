@@ -64,14 +64,14 @@ test("a long partition resurrects milk in the classic set, unless the age limit 
   await expect(page.getByRole("list", { name: /^Elements of/ }).getByText("milk")).toHaveCount(0);
   await expect(life(page, "milk")).toContainText("pruned by age");
 
-  const limit = page.getByRole("spinbutton", { name: "Age limit" });
-  await limit.fill("30");
+  const limit = page.getByRole("textbox", { name: "Age limit" });
+  await limit.fill("30,5");
   expect((await new AxeBuilder({ page }).include("#panel").analyze()).violations).toEqual([]);
   await limit.press("Enter");
   await expect(life(page, "milk")).toContainText("pruned once confirmed");
   await expect(resurrected(page)).toHaveCount(0);
   await page.reload();
-  await expect(limit).toHaveValue("30");
+  await expect(limit).toHaveValue("30.5");
 });
 
 // The whole churn is in the engine's tests.

@@ -90,7 +90,7 @@ function actions(bench, pick) {
     const { name, values } = pick(FIELDS);
     const settings = bench.button("Settings", page.getByRole("group", { name: await own.inputValue(), exact: true }));
     if (name === "Minimum replicas") await settings.click();
-    const field = page.getByRole("spinbutton", { name });
+    const field = page.getByRole("textbox", { name });
     if (await field.isVisible()) {
       await field.fill(String(pick(values)));
       await field.press("Enter");

@@ -84,8 +84,20 @@ test("a link keeps the chosen autoscaler and its edits, and notices other files"
 test("a reload keeps digits that were typed without Enter", async ({ bench, page }) => {
   await drop(page, SERVICE);
   await bench.settled("cpu.csv");
-  const request = page.getByRole("spinbutton", { name: "CPU request" });
+  const request = page.getByRole("textbox", { name: "CPU request" });
   await request.fill("750");
+  await page.reload();
+  await expect(request).toHaveValue("750");
+});
+
+test("a field takes a decimal comma, and keeps an ambiguous number with a question", async ({ bench, page }) => {
+  await drop(page, SERVICE);
+  await bench.settled("cpu.csv");
+  const request = page.getByRole("textbox", { name: "CPU request" });
+  await bench.set("CPU request", "1,500");
+  await expect(request).toHaveValue("1,500");
+  expect(await request.evaluate((field) => field.validationMessage)).toContain("1500 or 1.5");
+  await bench.set("CPU request", "750,0");
   await page.reload();
   await expect(request).toHaveValue("750");
 });
@@ -165,7 +177,7 @@ test("a CPU recording asks for the request, which does not reach the next servic
   await drop(page, { "cpu.csv": cpu(48), "web.yaml": hpa() });
   await expect(bench.verdict).toContainText("How much CPU does one replica request?");
   await expectNoFigures(bench);
-  await expect(page.getByRole("spinbutton", { name: "CPU request" })).toBeInViewport();
+  await expect(page.getByRole("textbox", { name: "CPU request" })).toBeInViewport();
   await bench.set("CPU request", 500);
   await expect(figures(bench)).toContainText("Cost$95.15");
 
@@ -196,14 +208,14 @@ test("a Deployment in a file of its own counts, before or after its HPA", async 
 
 test("a link with an invalid policy opens that policy's settings, and shows no figures", async ({ bench, page }) => {
   await bench.button("Settings", page.getByRole("group", { name: "Threshold" })).click();
-  await page.getByRole("spinbutton", { name: "Scale in below" }).fill("95");
+  await page.getByRole("textbox", { name: "Scale in below" }).fill("95");
   await page.keyboard.press("Enter");
   await expect(bench.verdict).toContainText("Threshold:");
   await expectNoFigures(bench);
   const context = await page.context().browser().newContext();
   const other = await context.newPage();
   await other.goto(await bench.link());
-  await expect(other.getByRole("spinbutton", { name: "Scale in below" })).toBeVisible();
+  await expect(other.getByRole("textbox", { name: "Scale in below" })).toBeVisible();
 });
 
 test("an export has another name than the manifest, and the report has the page's figures", async ({ bench, page }) => {
@@ -245,7 +257,7 @@ test("entering the limit that a field already shows confirms it", async ({ bench
   const untested = deployment(250).replace(/, annotations: .*?}/, "").replace("}}}", "}, limits: {cpu: 500m}}}");
   await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), untested) });
   await expect(bench.verdict).toContainText("first test a pod under load");
-  await expect(page.getByRole("spinbutton", { name: "CPU limit" })).toHaveValue("500");
+  await expect(page.getByRole("textbox", { name: "CPU limit" })).toHaveValue("500");
   await bench.set("CPU limit", 500);
   await expect(bench.card("Recording")).toContainText("given A replica requests 250m of CPU, and is limited to 500m.");
   await bench.tuned();
@@ -261,12 +273,12 @@ for (const { value, fact } of [
     const untested = deployment(500).replace(/, annotations: .*?}/, "");
     await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), untested) });
     await expect(bench.verdict).toContainText("first test a pod under load");
-    await expect(bench.card("Result").getByRole("spinbutton", { name: field })).toHaveValue("");
+    await expect(bench.card("Result").getByRole("textbox", { name: field })).toHaveValue("");
     await bench.set(field, value);
     await expect(bench.card("Recording")).toContainText(fact);
     await bench.tuned();
     await expect(bench.verdict).toContainText(/CPU target of shop\/web|Keep shop\/web as it is: no change/);
-    await expect(bench.card("Result").getByRole("spinbutton")).toBeHidden();
+    await expect(bench.card("Result").getByRole("textbox")).toBeHidden();
   });
 }
 
@@ -303,9 +315,9 @@ test("the same recording with a new manifest is another service, whose report is
 test("Back undoes a reset, and a double click opens a policy's settings", async ({ bench, page }) => {
   await bench.set("Start-up time", 45);
   await bench.button("Reset", bench.card("Assumptions")).click();
-  await expect(page.getByRole("spinbutton", { name: "Start-up time" })).not.toHaveValue("45");
+  await expect(page.getByRole("textbox", { name: "Start-up time" })).not.toHaveValue("45");
   await page.goBack();
-  await expect(page.getByRole("spinbutton", { name: "Start-up time" })).toHaveValue("45");
+  await expect(page.getByRole("textbox", { name: "Start-up time" })).toHaveValue("45");
   await bench.button("Settings").first().dblclick({ delay: 120 });
   await expect(bench.button("Settings").first()).toHaveAttribute("aria-expanded", "true");
 });

@@ -111,7 +111,7 @@ export class Workbench {
   }
 
   async set(name, value) {
-    const field = this.page.getByRole("spinbutton", { name });
+    const field = this.page.getByRole("textbox", { name });
     await field.fill(String(value));
     await field.press("Enter");
     await this.settled();

@@ -60,7 +60,7 @@ base("a phone shows the advice and its download, asks for a capacity, and rememb
   }
   await bench.input.setInputFiles(FLASH_DAY);
   await expect(bench.verdict).toContainText("How much load can one replica serve?");
-  await expect(page.getByRole("spinbutton", { name: "Capacity of a replica" })).toBeInViewport();
+  await expect(page.getByRole("textbox", { name: "Capacity of a replica" })).toBeInViewport();
   await bench.guess.click();
   await expect(page.getByText("The advice keeps the minimum and the maximum")).toBeVisible();
   await page.getByRole("button", { name: "Advanced" }).click();
@@ -157,7 +157,7 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   for (const button of ["Download the new HPA.yaml", "Download"]) {
     expect(await bench.download(button)).toContain(`averageUtilization: ${target}`);
   }
-  const capacity = await page.getByRole("spinbutton", { name: "Capacity of a replica" }).inputValue();
+  const capacity = await page.getByRole("textbox", { name: "Capacity of a replica" }).inputValue();
   await expect(bench.card("Recording")).toContainText(`up to ${capacity} requests`);
 
   await drop(page, { "hourly.csv": csv((hour) => (hour % 6 ? 9_000 : 40_000), 24, { step: 60 }), "a.json": "{a: 1}" });
@@ -197,7 +197,7 @@ test("the headline does not say to keep settings that are often overloaded", asy
 });
 
 test("a new result keeps typed digits, and a reload keeps the files", async ({ bench, page }) => {
-  const capacity = page.getByRole("spinbutton", { name: "Capacity of a replica" });
+  const capacity = page.getByRole("textbox", { name: "Capacity of a replica" });
   // In a private window, WebKit refuses to store a File.
   await page.workers()[0].evaluate(() => {
     const { put } = IDBObjectStore.prototype;
@@ -356,7 +356,7 @@ test("the result follows the settings, and a link restores them", async ({ bench
   await expect.poll(async () => (await bench.scores())[0].minutes).toBeGreaterThan(before[0].minutes);
   await page.mouse.up();
   await bench.button("Settings", page.getByRole("group", { name: "Threshold" })).click();
-  await page.getByRole("spinbutton", { name: "Scale in below" }).fill("95");
+  await page.getByRole("textbox", { name: "Scale in below" }).fill("95");
   await page.keyboard.press("Enter");
   await expect(bench.verdict).toContainText(/cannot be replayed.Threshold:/);
   await bench.set("Scale in below", 45);
@@ -367,7 +367,7 @@ test("the result follows the settings, and a link restores them", async ({ bench
 
   const other = await bench.elsewhere(await bench.link());
   await expect(other.verdict).toContainText("Drop week.csv");
-  await expect(other.page.getByRole("spinbutton", { name: "Fleet maximum" })).toHaveValue("");
+  await expect(other.page.getByRole("textbox", { name: "Fleet maximum" })).toHaveValue("");
   await drop(other.page, { "week.csv": traffic() });
   await other.settled("week.csv");
   expect(await other.scores()).toEqual(edited);

@@ -14,6 +14,7 @@ pub mod drag;
 pub mod icon;
 pub mod masthead;
 pub mod moment;
+pub mod number_field;
 pub mod preferences;
 pub mod selection;
 pub mod theme;

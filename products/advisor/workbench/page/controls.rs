@@ -4,6 +4,7 @@ use leptos::html::Input;
 use leptos::prelude::*;
 use quorate_advisor::study::Basis;
 use quorate_web::shared::icon::{Icon, IconName};
+use quorate_web::shared::number_field;
 
 use super::state::State;
 use crate::parameters::Scale;
@@ -77,16 +78,26 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
             if value.is_nan() {
                 input.set_value("");
             } else {
-                input.set_value_as_number(value);
+                input.set_value(&value.to_string());
             }
         }
     });
+    // Returns the field if its text was refused. That text stays, so that the user can correct it.
     let commit = move || {
-        let typed = element.get_untracked().map(|input| input.value_as_number());
-        if let Some(typed) = typed.filter(|typed| (0.0..=MAX_INPUT).contains(typed)) {
+        let input = element.get_untracked()?;
+        if !input.value().trim().is_empty() {
+            let Some(typed) = number_field::read(&input, MAX_INPUT) else {
+                return Some(input);
+            };
             set.run(typed);
         }
         draft.set(false);
+        None
+    };
+    let submit = move || {
+        if let Some(refused) = commit() {
+            refused.report_validity();
+        }
     };
     // A reload fires no `change`, and neither does a field that ends with the digits that it had. The user may still
     // want to confirm the value that the page assumed.
@@ -97,7 +108,7 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
     };
     let confirm = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Enter" {
-            commit();
+            submit();
         }
     };
     let on_leave = window_event_listener(leptos::ev::pagehide, move |_| leave());
@@ -105,8 +116,12 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
     view! {
         <label class="number">
             <span>{label.to_owned()}</span>
-            <input class="input num" type="number" min="0" step="any" node_ref=element
-                on:input=move |_| draft.set(true) on:change=move |_| commit()
+            <input class="input num" inputmode="decimal" autocomplete="off" node_ref=element
+                on:input:target=move |event| {
+                    event.target().set_custom_validity("");
+                    draft.set(true);
+                }
+                on:change=move |_| submit()
                 on:keydown=confirm on:blur=move |_| leave() />
             <span class="sub">{unit}</span>
         </label>

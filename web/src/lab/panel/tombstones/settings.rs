@@ -8,12 +8,12 @@ use crate::lab::costs::tombstone_report_memo;
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::tombstones::{Experiment, Settings};
+use crate::shared::number_field;
 
-/// A numeric input of the form. The browser validates its range.
+/// A numeric input of the form.
 struct Field {
     label: &'static str,
-    step: &'static str,
-    max: &'static str,
+    max: f64,
     /// Formats the field's current value.
     text: fn(Settings) -> String,
 }
@@ -21,20 +21,17 @@ struct Field {
 const FIELDS: [Field; 3] = [
     Field {
         label: "Age limit in both sets (s)",
-        step: "0.1",
-        max: "86400",
+        max: 86_400.0,
         text: |settings| seconds(settings.age_limit),
     },
     Field {
         label: "Pruning interval (s, 0 = off)",
-        step: "0.1",
-        max: "86400",
+        max: 86_400.0,
         text: |settings| seconds(settings.interval),
     },
     Field {
         label: "Maximum tombstones per node",
-        step: "1",
-        max: "1000000",
+        max: 1_000_000.0,
         text: |settings| settings.max_tombstones.to_string(),
     },
 ];
@@ -47,12 +44,16 @@ pub(super) fn SettingsForm() -> impl IntoView {
     let inputs = [(); 3].map(|()| NodeRef::<Input>::new());
     let apply = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
-        let number = |input: NodeRef<Input>| {
-            input
-                .get_untracked()
-                .map(|element| element.value_as_number())
+        let number = |index: usize| {
+            let input = inputs[index].get_untracked()?;
+            let number = number_field::read(&input, FIELDS[index].max);
+            input.report_validity();
+            number
         };
-        if let [Some(age_limit), Some(interval), Some(max_tombstones)] = inputs.map(number) {
+        if let Some(age_limit) = number(0)
+            && let Some(interval) = number(1)
+            && let Some(max_tombstones) = number(2)
+        {
             let settings = Settings {
                 interval: Micros::from_millis(round_to_u32(interval * 1_000.0).into()),
                 age_limit: Micros::from_millis(round_to_u32(age_limit * 1_000.0).into()),
@@ -67,11 +68,9 @@ pub(super) fn SettingsForm() -> impl IntoView {
                 {field.label}
                 <input
                     class="input num"
-                    type="number"
-                    required
-                    min="0"
-                    max=field.max
-                    step=field.step
+                    inputmode="decimal"
+                    autocomplete="off"
+                    on:input:target=|event| event.target().set_custom_validity("")
                     node_ref=input
                     prop:value=move || (field.text)(settings.get())
                 />
