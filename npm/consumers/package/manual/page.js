@@ -3,10 +3,10 @@
 import { marked } from "marked";
 
 /**
- * Setup commands that need the checkout, a registry or a Kubernetes cluster. The `install` suite and xtask's own tests
- * cover all but `kubectl`.
+ * Setup commands that need the checkout, a registry, a published site or a Kubernetes cluster. The `install` suite and
+ * xtask's own tests cover all but `curl` and `kubectl`.
  */
-const SETUP = /^(\w+=(\$\(.*\)|\S+) )*(cargo|npm|npx|node|mkdir|cd|eval|kubectl|trunk|wasm-pack)\b/;
+const SETUP = /^(\w+=(\$\(.*\)|\S+) )*(cargo|curl|npm|npx|node|mkdir|cd|eval|kubectl|trunk|wasm-pack)\b/;
 /** The input of a command, whose lines are not commands. */
 const HEREDOC = /<<'(\w+)'\n.*?^\1$/gms;
 
