@@ -1,11 +1,14 @@
 // Copies what a read returns, so that its caller can neither change the replicated state nor see it change.
 
 import { extraKeysOf, isLongAndDense } from "./lists.js";
-import { storableTypeOf } from "./storable.js";
+import { storableTypeOf, typeOf } from "./storable.js";
+
+const ITERATORS = ["Array Iterator", "Map Iterator", "Set Iterator", "Iterator Helper", "Generator"];
 
 /**
- * Copies every part of a value that a `state` can hold, with its type. Other parts, such as functions and instances of
- * classes, are passed through. Shared objects and cycles stay so within the copy.
+ * Copies every part of a value that a `state` can hold, with its type. An iterator is read to its end, and becomes
+ * one over copies. Other parts, such as functions and instances of classes, are passed through. Shared objects and
+ * cycles stay so within the copy.
  *
  * @template T @param {T} value @returns {T}
  */
@@ -14,14 +17,15 @@ export function copyOf(value) {
   if (value instanceof Promise) return /** @type {T} */ (value.then(copyOf));
   /** @type {Map<object, object>} */
   const copies = new Map();
-  /** Returns the copy of a part, which is filled later. @param {any} part */
+  /** Returns the copy of a part, which is filled later. @param {any} part @returns {any} */
   const copy = (part) => {
     if (typeof part !== "object" || part === null) return part;
     const known = copies.get(part);
     if (known) return known;
     const type = storableTypeOf(part);
-    if (type === undefined) return part;
-    const shell = shellOf(part, type);
+    if (type === undefined && !ITERATORS.includes(typeOf(part))) return part;
+    // An iterator would yield the state's own objects, and see later commands.
+    const shell = type === undefined ? copy([...part]).values() : shellOf(part, type);
     copies.set(part, shell);
     return shell;
   };

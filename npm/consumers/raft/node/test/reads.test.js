@@ -22,6 +22,27 @@ test("a caller can neither change the state through a result, nor see it change"
   assert.deepEqual(list(), ["a", "b", "c"]);
 });
 
+test("an iterator yields copies of what the state held at the read", LIMIT, async (t) => {
+  const state = { map: new Map(), set: new Set(), list: [] };
+  function apply(key) {
+    const row = { count: 1 };
+    state.map.set(key, row);
+    state.set.add(row);
+    state.list.push(row);
+  }
+  const host = await startHost(t, "create", { machine: { state, apply } });
+  function* rows() {
+    yield* state.list;
+  }
+  await host.propose("a");
+  const views = [() => state.map.values(), () => state.set.keys(), () => state.list.values(), rows];
+  const results = await Promise.all([...views, () => rows().filter(Boolean)].map((view) => host.read(view)));
+  results.push((await host.read(() => ({ inner: state.map.values() }))).inner);
+  await host.propose("b");
+  for (const result of results) assert.deepEqual(result.map((row) => row.count++).toArray(), [1]);
+  assert.deepEqual(state.list, [{ count: 1 }, { count: 1 }]);
+});
+
 test("a result is copied as soon as its view or condition returns", LIMIT, async (t) => {
   const host = await startHost(t, "create");
   for (const read of [host.read, host.readLocal, host.waitFor]) {
