@@ -1,6 +1,7 @@
 // What a node and `checkMachine` ask of a state machine, and how both encode and execute a command.
 
 import { QuorateError } from "../../shared/error.js";
+import { hasDefaultParameter } from "./default-parameter.js";
 import { isManaged, requireState } from "./state.js";
 
 /**
@@ -19,7 +20,7 @@ import { isManaged, requireState } from "./state.js";
  * @template Command, Result
  * @typedef {object} ManagedStateMachine
  * @property {any} state All that `apply` changes: a plain object, an array, a `Map` or a `Set`. It may also contain
- *   dates, bytes and primitive values. The node restores this object in place, and replaces those inside it.
+ *   dates, bytes and primitive values. The node restores this object in place, and those that it has at the start.
  * @property {Apply<Command, Result>} apply As in `StateMachine`.
  * @property {boolean} [usesContext] As in `StateMachine`.
  * @property {(state: Uint8Array) => void} [restore] Reads the snapshots of an earlier version of this machine, which
@@ -42,7 +43,7 @@ import { isManaged, requireState } from "./state.js";
  *   a command, throw deterministically before you change the state. If your storage fails, throw a `QuorateError`
  *   with the code `storage-failed`, which stops this node.
  * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. It does by default.
- *   Set it to `false` if the second parameter must keep its default value.
+ *   You must set this if the second parameter has a default value.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
  * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot. It may be asynchronous.
  */
@@ -80,6 +81,7 @@ const LOCAL_FAILURES = /^(ENOSPC|EDQUOT|EIO|EROFS|EMFILE|ENFILE|ENOMEM|SQLITE_(N
 /** The numbers of the four results of SQLite above. */
 const SQLITE_FAILURES = [7, 10, 11, 13];
 export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
+const CHOOSE = "set `usesContext` to true to get the context there, or to false to keep the default value";
 
 /** Says which part of a value JSON would lose. */
 class NotJson extends Error {}
@@ -150,6 +152,7 @@ function describeNonJson(value) {
  * @returns {Outcome}
  */
 export function execute(machine, command, context) {
+  const { index, position, time } = context;
   let value;
   try {
     value = machine.usesContext === false ? machine.apply(command) : machine.apply(command, context);
@@ -162,6 +165,12 @@ export function execute(machine, command, context) {
     }
     return failure(error);
   }
+  // A bound or wrapped `apply` hides its default values from the check at the start. To acknowledge this command would
+  // lose its writes. The node stops instead, and the corrected machine executes it from the log.
+  if (machine.usesContext === undefined && machine.apply.length < 2 && hasChanged(context, index, position, time)) {
+    const fault = "`apply` has written to its second parameter, which is the context and not the state";
+    throw new QuorateError("bad-argument", `${fault}: ${CHOOSE}`);
+  }
   if (value instanceof Promise) return failure(ASYNCHRONOUS, true);
   try {
     // A replacer halves the speed, and these values need none.
@@ -172,6 +181,14 @@ export function execute(machine, command, context) {
   } catch (error) {
     return { ...failure(error, true), compared: lossyAnswer(value) };
   }
+}
+
+/** @param {ApplyContext} context @param {number} index @param {number} position @param {number} time */
+function hasChanged(context, index, position, time) {
+  for (const key in context) {
+    if (key !== "index" && key !== "position" && key !== "time" && Object.hasOwn(context, key)) return true;
+  }
+  return context.index !== index || context.position !== position || context.time !== time;
 }
 
 /** Returns whether an error comes from this node's disk or memory. @param {unknown} error @returns {error is Error} */
@@ -210,10 +227,15 @@ export function requireMachine(machine, name) {
   const other = missing === "snapshot" ? ", or keep all of its data in an object `state`" : "";
   if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\`${other}`);
   if (isManaged(Object(machine))) requireState(Object(machine));
+  const { apply, usesContext } = Object(machine);
   // A value such as 0 would be taken for `true`.
-  const { usesContext = true } = Object(machine);
-  if (typeof usesContext !== "boolean") {
+  if (usesContext !== undefined && typeof usesContext !== "boolean") {
     throw new QuorateError("bad-argument", `\`usesContext\` of ${name} must be true or false`);
+  }
+  // `apply(command, s = state)` would write to the context, and lose what it acknowledges.
+  if (usesContext === undefined && hasDefaultParameter(apply)) {
+    const fault = `${name} must set \`usesContext\`, because the second parameter of its \`apply\` has a default value`;
+    throw new QuorateError("bad-argument", `${fault}: ${CHOOSE}`);
   }
 }
 

@@ -11,6 +11,7 @@ import { test } from "node:test";
 import { cert, key, otherCert } from "../certificate.js";
 import { freePorts } from "../group.js";
 import { LIMIT, Nodes, counter } from "../nodes.js";
+import { startHost } from "../ports.js";
 
 function damage(directory, prefix, fraction) {
   const path = join(directory, fs.readdirSync(directory).find((name) => name.startsWith(prefix)));
@@ -160,12 +161,38 @@ test("a `usesContext` that is not a boolean is refused", LIMIT, async (t) => {
   }
 });
 
+test("a second parameter of `apply` with a default needs `usesContext`", LIMIT, async (t) => {
+  const state = { count: 7 };
+  for (const apply of [
+    (_, s = state) => s.count,
+    ({ a = 1, b = 2 }, factor = 2) => (a + b) * factor,
+    (_, context = {}) => context.position,
+    (_, { position } = {}) => position,
+    (_ /* ) */, s = state) => s.count,
+  ]) {
+    const started = startHost(t, "create", { machine: { state, apply } });
+    await assert.rejects(started, { code: "bad-argument", message: /must set `usesContext`/ });
+  }
+});
+
+test("a write to the context through a hidden default stops the node, and stays in the log", LIMIT, async (t) => {
+  for (const hide of [(apply) => apply.bind(null), (apply) => (...all) => apply(...all)]) {
+    for (const key of ["ann", "position"]) {
+      const machine = (state = {}) => ({ state, apply: hide((name, s = state) => (s[name] = (s[name] ?? 0) + 1)) });
+      const first = await startHost(t, "create", { machine: machine() });
+      await assert.rejects(first.propose(key));
+      await assert.rejects(first.closed, { code: "bad-argument", message: /set `usesContext`/ });
+      const fixed = { machine: { ...machine(), usesContext: false }, storage: first.storage };
+      assert.equal(await (await startHost(t, "open", fixed)).propose(key), 2);
+    }
+  }
+});
+
 test("`apply` gets the context unless `usesContext` is false", LIMIT, async (t) => {
   const state = { position: 7, count: 7 };
   for (const [usesContext, apply, expected] of [
     [false, (_, player = state) => player.position, 7],
     [true, (_, s = state) => s.count ?? 0, 0],
-    [undefined, (_, context = state) => context.position, 0],
     [undefined, (...all) => all[1].position, 0],
     [undefined, ({ a = 1, b = 2 }) => a + b, 3],
     [undefined, (_, { position }, offset = 1) => position + offset, 1],
