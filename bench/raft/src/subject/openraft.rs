@@ -14,7 +14,7 @@ use openraft::errors::{RPCError, ReplicationClosed, StreamingError};
 use openraft::network::RPCOption;
 use openraft::raft::{
     AppendEntriesRequest, AppendResult, SnapshotResponse, StreamAppendResult, VoteRequest,
-    VoteResponse,
+    VoteResponse, WriteOption,
 };
 use openraft::type_config::alias::{EntryOf, SnapshotOf, VoteOf};
 use openraft::{
@@ -189,7 +189,9 @@ impl Group for Openraft {
                 }
                 // The other groups produce no responses, so these are not read.
                 Writes::Many => {
-                    let responses = leader.client_write_many(commands).await;
+                    let responses = leader
+                        .client_write_many(commands, WriteOption::default())
+                        .await;
                     drop(responses.expect("the leader is running"));
                 }
             }
