@@ -9,14 +9,7 @@ import { Module } from "../shared/module.js";
 import { readPackaged } from "../shared/packaged.js";
 import load, { checkSeed } from "../quorate_check.js";
 import { execute, requireChunk, requireMachine, stringifyCommand } from "../raft/host/commands.js";
-import {
-  comparedLength,
-  isManaged,
-  noteInitial,
-  requireNothingUnsaved,
-  restoreWhole,
-  snapshotWhole,
-} from "../raft/host/state.js";
+import { isManaged, noteInitial, requireNothingUnsaved, restoreWhole, snapshotWhole } from "../raft/host/state.js";
 
 /**
  * @typedef {import("./simulation-types.js").CheckMachineOptions<any>} Options
@@ -136,7 +129,7 @@ class Subject {
 
   /** @param {Instance} first @param {Instance} second */
   async compare(first, second) {
-    const [a, b] = [await compared(first), await compared(second)];
+    const [a, b] = [await snapshot(first), await snapshot(second)];
     if (a.equals(b)) return undefined;
     const shown = [first, second].map(({ machine }) => (isManaged(machine) ? show(machine.state) : ""));
     const [one = "", other = ""] = shown;
@@ -183,12 +176,6 @@ async function snapshot(instance) {
     throw failed("taking a snapshot", error);
   }
   return (instance.state = Buffer.concat(chunks));
-}
-
-/** Returns the part of that snapshot that nodes compare. @param {Instance} instance */
-async function compared(instance) {
-  const state = await snapshot(instance);
-  return state.subarray(0, comparedLength(instance.machine, state));
 }
 
 /** Shows all of a value on one line. @param {unknown} value */

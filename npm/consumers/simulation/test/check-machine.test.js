@@ -110,9 +110,9 @@ test("data beside `state` is found", async () => {
     let sum = 0;
     return { state: {}, apply: ({ value }) => (sum += value) };
   };
-  const sealedObject = () => {
-    const inner = Object.seal({ sum: 0 });
-    return { state: { inner }, apply: ({ value }) => void (inner.sum += value) };
+  const innerObject = () => {
+    const entries = new Map();
+    return { state: { entries }, apply: ({ key, value }) => void entries.set(key, value) };
   };
   const fieldForReads = () => ({
     state: {},
@@ -126,20 +126,12 @@ test("data beside `state` is found", async () => {
   };
   for (const [machine, message] of [
     [variable, /does not restore the whole state/],
-    [sealedObject, /does not restore the whole state.*inner: { sum: \d/s],
+    [innerObject, /does not restore the whole state.*entries: Map\(\d\) { 'é/s],
     [fieldForReads, /the field `keys` beside `state`.*move data into `state`/],
     [instance, /`state.store` is an instance of Store/],
   ]) {
     await assert.rejects(check({}, { machine }), { code: "check-failed", message });
   }
-});
-
-test("a variable may refer to an object of the initial state", async () => {
-  const machine = () => {
-    const entries = new Map();
-    return { state: { entries }, apply: ({ key, value }) => entries.set(key, value).size };
-  };
-  assert.ok(await check({}, { machine, seeds: 2 }));
 });
 
 test("binary states are shown in hexadecimal", async () => {
@@ -165,7 +157,6 @@ test("options are checked, and so is a generator whose commands all fail", async
   for (const [options, message] of [
     [{ machine: new Store() }, /options.machine must be a function/],
     [{ machine: () => ({ apply() {} }) }, /method `snapshot`/],
-    [{ machine: () => Object.assign(new Store(), { apply: (_, s = {}) => s }) }, /must set `usesContext`/],
     [{ machine: () => Object.assign(new Store(), { usesContext: 0 }) }, /must be true or false/],
     [{ commands: [] }, /options.commands/],
     [{ nodes: 10 }, /from 1 to 9/],

@@ -24,8 +24,8 @@ export function copyOf(value) {
     if (known) return known;
     const type = storableTypeOf(part);
     if (type === undefined && !ITERATORS.includes(typeOf(part))) return part;
-    // An iterator would yield the state's own objects, and see later commands.
-    const shell = type === undefined ? copy([...part]).values() : shellOf(part, type);
+    // An iterator would yield the state's own objects, and see later commands. A generator may reuse one item.
+    const shell = type === undefined ? Array.from(part, copyOf).values() : shellOf(part, type);
     copies.set(part, shell);
     return shell;
   };

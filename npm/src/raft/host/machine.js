@@ -3,7 +3,7 @@
 import { refuse } from "../../shared/hosting/checks.js";
 import { ASYNCHRONOUS, execute, failure, requireChunk } from "./commands.js";
 import { claimMachine } from "./reuse.js";
-import { comparedLength, restoreWhole, snapshotWhole } from "./state.js";
+import { restoreWhole, snapshotWhole } from "./state.js";
 
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
@@ -76,26 +76,17 @@ export class Machine {
    * Yields the sessions and the state. Each piece overwrites the last.
    *
    * @param {Uint8Array} sessions
-   * @param {import("./snapshots.js").Hash} hash Receives the part of the state that nodes compare.
+   * @param {import("./snapshots.js").Hash} hash Receives the state without the sessions.
    */
   async *#serialize(sessions, hash) {
     const machine = this.#machine;
     yield sessions;
-    const { chunks, length } = await this.#snapshot(machine);
-    let compared = length;
+    const chunks = "snapshotStream" in machine ? machine.snapshotStream() : [await this.#snapshotWhole(machine)];
     for await (const piece of pack(chunks)) {
       this.#parts.signal.throwIfAborted();
-      hash.update(piece.subarray(0, Math.max(compared, 0)));
-      compared -= piece.length;
+      hash.update(piece);
       yield piece;
     }
-  }
-
-  /** Returns the state, and its compared length. @param {import("./options.js").Options["machine"]} machine */
-  async #snapshot(machine) {
-    if ("snapshotStream" in machine) return { chunks: machine.snapshotStream(), length: Infinity };
-    const whole = await this.#snapshotWhole(machine);
-    return { chunks: [whole], length: comparedLength(machine, whole) };
   }
 
   /** Warns if the snapshot keeps the node silent for too long. @param {import("./state.js").Whole} machine */

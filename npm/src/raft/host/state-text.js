@@ -27,40 +27,30 @@ const WRITING = {
 const REDUCERS = {
   Buffer: (/** @type {any} */ it) => ArrayBuffer.isView(it) && globalThis.Buffer?.isBuffer(it) && new Uint8Array(it),
 };
+const REVIVERS = {
+  Buffer: (/** @type {Uint8Array} */ bytes) => globalThis.Buffer?.from(bytes.buffer) ?? bytes,
+};
 
 /** Encodes a value, or throws with the path of a part that would be lost. @param {unknown} value */
 export function textOf(value) {
-  return encode(value).text;
-}
-
-/** Like `textOf`, and returns the objects in the order in which `parseInto` numbers them. @param {unknown} value */
-export function encode(value) {
-  const objects = requireStorable(value);
-  return { text: stringify(value, REDUCERS, { operations: WRITING }), objects };
+  requireStorable(value);
+  return stringify(value, REDUCERS, { operations: WRITING });
 }
 
 /**
- * Decodes a state into objects that the program may refer to. It creates a new object wherever there is none, or that
- * is frozen, sealed or of another type.
+ * Decodes a state into `root`, which the program may refer to. It returns a new object instead if `root` is frozen or
+ * has another type.
  *
- * @param {Map<number, any>} targets By the number of the object that each is to hold. The root has the number 0.
- * @param {string} text
- * @param {Set<object>} [filled] Receives the targets that now hold a part of the state.
+ * @param {any} root @param {string} text
  */
-export function parseInto(targets, text, filled = new Set()) {
-  let number = -1;
-  /** @param {any} fresh An empty container, a date or bytes. */
-  const adopt = (fresh) => {
-    const target = targets.get(number);
-    // One object cannot hold two parts of the state.
-    if (target === undefined || filled.has(target) || !canHold(target, fresh)) return fresh;
-    filled.add(target);
-    return overwritten(target, fresh);
-  };
-  /** @param {any} fresh */
-  const create = (fresh) => {
-    number += 1;
-    return adopt(fresh);
+export function parseInto(root, text) {
+  // The library creates the root first.
+  let isFirst = true;
+  /** @param {any} empty */
+  const create = (empty) => {
+    const fits = isFirst && Object.isExtensible(root) && typeOf(root) === typeOf(empty);
+    isFirst = false;
+    return fits ? emptied(root, empty) : empty;
   };
   /** The objects that have a number as a key. @type {Set<object>} */
   const indexed = new Set();
@@ -72,19 +62,12 @@ export function parseInto(targets, text, filled = new Set()) {
     createSparseArray: (length) => Object.assign(sparse(create([])), { length }),
     createMap: () => create(new Map()),
     createSet: () => create(new Set()),
-    fromISOString: (iso) => create(new Date(iso)),
-    // Each view has its own buffer, which is decoded just before it. The two have one number.
-    fromArrayBuffer: create,
-    fromViewInfo: (type, buffer) => adopt(new (Object(globalThis)[type])(buffer)),
     set(target, key, value) {
       if (typeof key === "string" && /^\d/.test(key) && !indexed.has(target)) indexed.add(sparse(target));
       put(target, unescaped(key), value);
     },
   };
-  const Buffer = (/** @type {Uint8Array} */ it) => {
-    return globalThis.Buffer ? adopt(globalThis.Buffer.from(it.buffer, it.byteOffset, it.length)) : it;
-  };
-  return parse(text, { Buffer }, { operations });
+  return parse(text, REVIVERS, { operations });
 }
 
 /** @param {any} target @param {string | number} name @param {unknown} value */
@@ -106,37 +89,15 @@ function sparse(target) {
   return target;
 }
 
-/** Returns whether `target` can be made equal to `fresh`. @param {any} target @param {any} fresh */
-function canHold(target, fresh) {
-  const type = typeOf(target);
-  if (!Object.isExtensible(target) || type !== typeOf(fresh)) return false;
-  // The keys are deleted and added again, which restores their order.
-  if (type === "Object") return Object.keys(target).every((key) => isRemovable(target, key));
-  // A `Buffer` has the type of a `Uint8Array`, but other methods.
-  return target.byteLength === fresh.byteLength && target.constructor.name === fresh.constructor.name;
-}
-
-/** @param {object} object @param {string} key */
-function isRemovable(object, key) {
-  return Object.getOwnPropertyDescriptor(object, key)?.configurable;
-}
-
-/** Makes `target` equal to `fresh`. @param {any} target @param {any} fresh An empty container, a date or bytes. */
-function overwritten(target, fresh) {
-  const type = typeOf(target);
-  if (type === "Object") {
-    for (const key of Object.keys(target)) delete target[key];
-    Object.setPrototypeOf(target, Object.getPrototypeOf(fresh));
-  } else if (type === "Array") target.length = 0;
-  else if (type === "Map" || type === "Set") target.clear();
-  else if (type === "Date") target.setTime(fresh.getTime());
-  else bytesOf(target).set(bytesOf(fresh));
-  return target;
-}
-
-/** @param {ArrayBuffer | ArrayBufferView} it */
-function bytesOf(it) {
-  return ArrayBuffer.isView(it) ? new Uint8Array(it.buffer, it.byteOffset, it.byteLength) : new Uint8Array(it);
+/** Makes `root` equal to `empty`, which has the same type. @param {any} root @param {object} empty */
+function emptied(root, empty) {
+  if (Array.isArray(root)) root.length = 0;
+  else if (typeOf(root) !== "Object") root.clear();
+  else {
+    for (const key of Object.keys(root)) delete root[key];
+    Object.setPrototypeOf(root, Object.getPrototypeOf(empty));
+  }
+  return root;
 }
 
 /**

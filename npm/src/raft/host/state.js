@@ -2,12 +2,12 @@
 
 import { QuorateError } from "../../shared/error.js";
 import { refuse } from "../../shared/hosting/checks.js";
-import { InitialObjects, watch } from "./initial-objects.js";
-import { encode, parseInto, put } from "./state-text.js";
+import { parseInto, put, textOf } from "./state-text.js";
 import { changeablePartsOf, requireStorable, typeOf } from "./storable.js";
 
 const HEADER = "quorate-state/1\n";
-const NEWLINE = 10;
+/** Stands for objects that no snapshot could hold. No encoded value is empty. */
+const UNSTORABLE = "";
 /** The types that can be refilled in place. */
 const ROOTS = ["Object", "Array", "Map", "Set"];
 /** The fields that a managed machine may have beside its methods. The last two may be `undefined`. */
@@ -24,16 +24,14 @@ const MOST_BYTES = 2 ** 29 - 24;
  * @typedef {object} Initial
  * @property {string} state As text.
  * @property {string[]} keys Those of `state`, if that is a plain object.
- * @property {InitialObjects} objects
- * @property {string} places Those of `objects` in `state`, as JSON.
  */
 
 /** By machine, and by its `state`, which a later machine may take over. @type {WeakMap<object, Initial>} */
 const initials = new WeakMap();
 /**
- * By machine, the objects of its initial `state` that a restore has left out or could not refill.
+ * By machine, the objects of its initial `state` that a restore has replaced, and their contents at that time.
  *
- * @type {WeakMap<object, { objects: object[], haveChanged: () => boolean }>}
+ * @type {WeakMap<object, { objects: unknown, text: string }>}
  */
 const replaced = new WeakMap();
 
@@ -57,20 +55,15 @@ export function requireState(machine) {
 export function noteInitial(machine) {
   if (!isManaged(machine)) return;
   const { state } = machine;
-  const initial = initials.get(machine) ?? initials.get(state) ?? initialOf(state);
+  const keys = () => (typeOf(state) === "Object" ? Object.keys(state) : []);
+  const initial = initials.get(machine) ?? initials.get(state) ?? { state: textOf(state), keys: keys() };
   initials.set(machine, initial).set(Object(state), initial);
-}
-
-/** @param {any} state @returns {Initial} */
-function initialOf(state) {
-  const [encoded, objects] = [encode(state), new InitialObjects(state)];
-  const keys = typeOf(state) === "Object" ? Object.keys(state) : [];
-  return { state: encoded.text, keys, objects, places: JSON.stringify(objects.placesIn(encoded.objects)) };
 }
 
 /** Throws if the machine has data outside `state`, because a snapshot would lose it. @param {object} machine */
 export function requireNothingUnsaved(machine) {
-  if (replaced.get(machine)?.haveChanged()) {
+  const old = replaced.get(machine);
+  if (old && textOrUnstorable(old.objects) !== old.text) {
     const fault = "the machine has changed an object of its initial `state`, which a restored snapshot has replaced";
     const advice = "reach the data through `machine.state` in each call, and not through a variable of your own";
     throw new QuorateError("bad-argument", `${fault}: ${advice}`);
@@ -84,29 +77,12 @@ export function snapshotWhole(machine) {
   if (!isManaged(machine)) return machine.snapshot();
   requireRoot(machine.state);
   requireNothingUnsaved(machine);
-  const [initial, { text, objects }] = [initials.get(machine), encode(machine.state)];
-  const deleted = initial?.keys.filter((key) => !Object.hasOwn(machine.state, key)) ?? [];
-  const lists = [deleted, initial?.objects.placesIn(objects) ?? []];
-  while (lists.at(-1)?.length === 0) lists.pop();
-  const lines = [text, ...lists.map((list) => JSON.stringify(list))];
+  const deleted = initials.get(machine)?.keys.filter((key) => !Object.hasOwn(machine.state, key)) ?? [];
+  const lines = [textOf(machine.state), ...(deleted.length > 0 ? [JSON.stringify(deleted)] : [])];
   const bytes = new TextEncoder().encode(HEADER + lines.join("\n"));
   const advice = "write `snapshotStream` and `restoreStream`";
   refuse(bytes.length > MOST_BYTES, `\`state\` takes ${bytes.length} bytes, and the limit is ${MOST_BYTES}: ${advice}`);
   return bytes;
-}
-
-/**
- * Returns how many bytes at the start of a snapshot are equal on all nodes. The places of the initial objects are not:
- * Quorate 0.9.0 writes none, and a node that has restored such a snapshot knows none.
- *
- * @param {object} machine @param {Uint8Array} bytes
- */
-export function comparedLength(machine, bytes) {
-  const afterState = isManaged(machine) ? bytes.indexOf(NEWLINE, HEADER.length) : -1;
-  const afterDeleted = afterState < 0 ? -1 : bytes.indexOf(NEWLINE, afterState + 1);
-  if (afterDeleted < 0) return Infinity;
-  // Without the places, an empty list of deleted keys is left out.
-  return afterDeleted - afterState === "\n[]".length ? afterState : afterDeleted;
 }
 
 /**
@@ -118,7 +94,18 @@ export function comparedLength(machine, bytes) {
 export async function restoreWhole(machine, bytes, isUnused = false) {
   const decoder = new TextDecoder();
   if (isManaged(machine) && decoder.decode(bytes.subarray(0, HEADER.length)) === HEADER) {
-    restoreManaged(machine, decoder.decode(bytes.subarray(HEADER.length)).split("\n"), isUnused);
+    const [text = "", deleted = "[]"] = decoder.decode(bytes.subarray(HEADER.length)).split("\n");
+    const initial = initials.get(machine);
+    // The machine already has this state. Its variables, which may refer to the objects inside, then stay valid.
+    if (isUnused && text === initial?.state) return;
+    const root = machine.state;
+    const contents = isUnused ? contentsOf(root) : undefined;
+    const state = parseInto(root, text);
+    // A variable of the program may still refer to these objects. No snapshot would have what it writes to them.
+    const objects = state === root ? contents : root;
+    if (contents) replaced.set(machine, { objects, text: textOrUnstorable(objects) });
+    if (initial && typeOf(state) === "Object") addNewKeys(state, initial, JSON.parse(deleted));
+    if (state !== machine.state) machine.state = state;
   } else if (machine.restore) await machine.restore(bytes);
   else {
     const message = "the snapshot has the machine's earlier format: keep its `restore`, and fill `state` there";
@@ -126,21 +113,10 @@ export async function restoreWhole(machine, bytes, isUnused = false) {
   }
 }
 
-/** @param {Managed} machine @param {string[]} lines @param {boolean} isUnused */
-function restoreManaged(machine, [text = "", deleted = "[]", places = "[]"], isUnused) {
-  const initial = initials.get(machine);
-  // The machine already has this state. That keeps even the sealed objects, which cannot be refilled.
-  if (isUnused && text === initial?.state && places === initial.places) return;
-  const known = isUnused ? changeablePartsOf(machine.state) : (replaced.get(machine)?.objects ?? []);
-  const targets = initial?.objects.at(JSON.parse(places)) ?? new Map();
-  /** @type {Set<object>} */
-  const filled = new Set();
-  const state = parseInto(targets.set(0, machine.state), text, filled);
-  if (initial && typeOf(state) === "Object") addNewKeys(state, initial, JSON.parse(deleted), filled);
-  if (state !== machine.state) machine.state = state;
-  // A variable of the program may still refer to these objects. No snapshot would have what it writes to them.
-  const objects = known.filter((it) => !filled.has(it));
-  replaced.set(machine, { objects, haveChanged: watch(objects) });
+/** Lists what a state holds, unless that leads back to the state, and so changes with it. @param {any} root */
+function contentsOf(root) {
+  const contents = typeOf(root) === "Object" ? Object.values(root) : [...root];
+  return changeablePartsOf(contents).includes(root) ? undefined : contents;
 }
 
 /**
@@ -149,14 +125,12 @@ function restoreManaged(machine, [text = "", deleted = "[]", places = "[]"], isU
  *
  * @param {Record<string, unknown>} state @param {Initial} initial @param {string[]} deleted The initial keys that
  * commands have deleted.
- * @param {Set<object>} filled As in `parseInto`.
  */
-function addNewKeys(state, initial, deleted, filled) {
+function addNewKeys(state, initial, deleted) {
   const gone = new Set(deleted);
   const expected = initial.keys.filter((key) => Object.hasOwn(state, key) || !gone.has(key));
-  const added = expected.filter((key) => !Object.hasOwn(state, key));
-  if (added.length === 0) return;
-  const values = parseInto(initial.objects.at(initial.objects.placesBelow(added)), initial.state, filled);
+  if (expected.every((key) => Object.hasOwn(state, key))) return;
+  const values = parseInto({}, initial.state);
   const restored = Object.entries(state);
   for (const [key] of restored) delete state[key];
   for (const key of expected) put(state, key, values[key]);
@@ -172,6 +146,15 @@ function requireOnlyState(machine) {
     const fault = `the machine has the field \`${String(key)}\` beside \`state\`, and no snapshot would restore it`;
     const advice = "move data into `state`, and constants, connections and emitters out of the machine";
     throw new QuorateError("bad-argument", `${fault}: ${advice}`);
+  }
+}
+
+/** @param {unknown} value */
+function textOrUnstorable(value) {
+  try {
+    return textOf(value);
+  } catch {
+    return UNSTORABLE;
   }
 }
 

@@ -9,33 +9,17 @@ const MOST_LEVELS = 500;
 const TYPES = /^(Object|Array|Map|Set|Date|ArrayBuffer|DataView|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
 const PLAIN = "use plain objects, arrays, Map, Set, Date and bytes";
 
-/** A key, an index, or a step into a `Map` or a `Set`. @typedef {string | number | { step(): string }} Step */
-
-/**
- * Throws with the path of the first part that a snapshot cannot keep.
- *
- * @param {unknown} state
- * @returns {Set<object>} Its objects, in the order of the encoder.
- */
+/** Throws with the path of the first part that a snapshot cannot keep. @param {unknown} state */
 export function requireStorable(state) {
-  const walk = new Walk();
-  walk.visit(state);
-  return walk.seen;
-}
-
-/** Lists the objects of a storable `state` in the order of the encoder, with their paths. @param {unknown} state */
-export function pathsOf(state) {
-  /** @type {{ object: object, path: string, field: unknown }[]} */
-  const found = [];
-  new Walk((object, path) => found.push({ object, path: path.map(textOfStep).join(""), field: path[0] })).visit(state);
-  return found;
+  new Walk().visit(state);
 }
 
 /** Returns the objects in a storable `state` that can change. @param {unknown} state */
 export function changeablePartsOf(state) {
+  const walk = new Walk();
+  walk.visit(state);
   // Freezing does not protect the contents of a `Map`, a `Set`, a `Date` or bytes.
-  const isConstant = (/** @type {object} */ it) => Object.isFrozen(it) && ["Object", "Array"].includes(typeOf(it));
-  return [...requireStorable(state)].filter((it) => !isConstant(it));
+  return [...walk.seen].filter((it) => !(Object.isFrozen(it) && ["Object", "Array"].includes(typeOf(it))));
 }
 
 /** Returns the name of a built-in type, such as `Map`. An instance of a class is an `Object`. @param {unknown} value */
@@ -57,23 +41,16 @@ export function storableTypeOf(object) {
 class Walk {
   /** @type {Set<object>} */
   seen = new Set();
-  /** @type {Step[]} */
+  /** Keys, indices, and the steps into a `Map` or a `Set`. @type {(string | number | { step(): string })[]} */
   #path = [];
   /** For each buffer, which of its bytes belong to a visited value. @type {Map<ArrayBufferLike, Uint8Array>} */
   #taken = new Map();
-  #found;
-
-  /** @param {(object: object, path: Step[]) => void} [found] Is called once for each object. */
-  constructor(found) {
-    this.#found = found;
-  }
 
   /** @param {any} value */
   visit(value) {
     if (isStorablePrimitive(value) || this.seen.has(value)) return;
     if (typeof value !== "object") this.#refuse(`is a ${typeof value}`, PLAIN);
     this.seen.add(value);
-    this.#found?.(value, this.#path);
     if (this.#path.length >= MOST_LEVELS) {
       this.#refuse(`is nested ${MOST_LEVELS} levels deep`, "keep objects in a Map, and refer to them by their keys");
     }
@@ -129,7 +106,7 @@ class Walk {
     if (extra !== undefined) this.#refuse(`has the extra property \`${String(extra)}\``, "move that to a plain object");
   }
 
-  /** @param {Step} step @param {unknown} value */
+  /** @param {string | number | { step(): string }} step @param {unknown} value */
   #enter(step, value) {
     if (isStorablePrimitive(value)) return;
     this.#path.push(step);
@@ -155,7 +132,10 @@ class Walk {
 
   /** @param {string} fault @param {string} advice @returns {never} */
   #refuse(fault, advice) {
-    const steps = this.#path.map(textOfStep);
+    const steps = this.#path.map((it) => {
+      if (typeof it === "object") return it.step();
+      return typeof it === "string" && /^[a-z_$][\w$]*$/i.test(it) ? `.${it}` : `[${JSON.stringify(it)}]`;
+    });
     const path = steps.length > 12 ? `${steps.slice(0, 12).join("")}…` : steps.join("");
     throw new QuorateError("bad-argument", `\`state${path}\` ${fault}, which a snapshot cannot keep: ${advice}`);
   }
@@ -177,12 +157,6 @@ function isDirectInstance(object, type) {
 /** @param {unknown} value */
 function isStorablePrimitive(value) {
   return value === null || (typeof value !== "object" && typeof value !== "function" && typeof value !== "symbol");
-}
-
-/** Snapshots store paths, so this text must stay the same. @param {Step} step */
-function textOfStep(step) {
-  if (typeof step === "object") return step.step();
-  return typeof step === "string" && /^[a-z_$][\w$]*$/i.test(step) ? `.${step}` : `[${JSON.stringify(step)}]`;
 }
 
 /** @param {string} method @param {number} at */

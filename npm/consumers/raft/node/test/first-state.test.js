@@ -10,7 +10,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 
 import * as current from "quorate/raft/browser";
 
-import { LIMIT, Nodes, until } from "../nodes.js";
+import { LIMIT, Nodes } from "../nodes.js";
 import { Bus, startHost } from "../ports.js";
 
 const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
@@ -160,30 +160,4 @@ test("a node joins a leader of 0.9.0", MIXED, async (t) => {
   await joined.close();
   const again = { machine: shop(100), storage: joined.storage, transport: new current.PortTransport(bus.port()) };
   assert.equal(await (await startHost(t, "open", { ...options, ...again })).propose("eve"), "ann");
-});
-
-test("nodes of 0.9.0 load the snapshots of this release, and find them equal to their own", MIXED, async (t) => {
-  const [old, bus] = [await lastRelease(t), new Bus()];
-  const start = (how, release, options) => {
-    const transport = new release.PortTransport(bus.port());
-    const { state, apply } = shop(3, { spent: {} });
-    // From Bob on, snapshots list a deleted key.
-    const machine = { state, apply: (buyer) => (buyer === "bob" && delete state.spent, apply.call({ state }, buyer)) };
-    return startHost(t, how, { transport, machine, ...options }, release);
-  };
-  const leader = await start("create", current);
-  await leader.propose("ann");
-  const joined = await start("open", old, { id: 2, join: true });
-  await leader.changeMembers({ learner: 2 });
-  for (const buyer of ["bob", "eve", "joe"]) {
-    await joined.checkpoint();
-    await joined.propose(buyer);
-  }
-  assert.deepEqual(await joined.read(() => joined.machine.state.buyers), ["ann", "bob", "eve"]);
-  // Nodes exchange their digests later. A real difference shows when the earlier ones have been compared.
-  const { appliedIndex } = joined.status();
-  joined.machine.state.tickets = 0;
-  await joined.checkpoint();
-  await until(joined, () => leader.divergences().length > 0);
-  assert.ok(leader.divergences().every(({ index }) => index > appliedIndex));
 });

@@ -41,6 +41,11 @@ test("an iterator yields copies of what the state held at the read", LIMIT, asyn
   await host.propose("b");
   for (const result of results) assert.deepEqual(result.map((row) => row.count++).toArray(), [1]);
   assert.deepEqual(state.list, [{ count: 1 }, { count: 1 }]);
+
+  function* reusing(row = {}) {
+    for (row.key of state.map.keys()) yield row;
+  }
+  assert.deepEqual([...(await host.read(() => reusing()))], [{ key: "a" }, { key: "b" }]);
 });
 
 test("a result is copied as soon as its view or condition returns", LIMIT, async (t) => {

@@ -206,13 +206,12 @@ test("a write to an object that a restore has replaced keeps the log", LIMIT, as
       return ++this.state.count + ++this.state.inner.count;
     },
   });
-  // A restore cannot refill a sealed object.
-  for (const sealed of ["state", "inner"]) {
+  // A restore refills a state in place unless that is sealed, and always replaces the objects inside it.
+  for (const prepare of [(state) => state, Object.seal]) {
     function throughVariables() {
       const inner = { count: 0 };
-      const state = { count: 0, inner };
-      Object.seal({ state, inner }[sealed]);
-      return { state, apply: () => ++state.count + ++inner.count };
+      const state = prepare({ count: 0, inner });
+      return { state, apply: () => ++state.count + ++(prepare === Object.seal ? state.inner : inner).count };
     }
     const first = await startHost(t, "create", { machine: throughVariables() });
     await first.propose(1);
@@ -231,7 +230,7 @@ test("a write to an object that a restore has replaced keeps the log", LIMIT, as
 test("a write to a replaced object is noticed in every kind of state", LIMIT, async (t) => {
   for (const around of [(inner) => [inner], (inner) => new Map([["inner", inner]]), (inner) => new Set([inner])]) {
     function machine() {
-      const inner = Object.seal({ count: 0 });
+      const inner = { count: 0 };
       return { state: around(inner), apply: () => ++inner.count };
     }
     const first = await startHost(t, "create", { machine: machine() });
