@@ -35,11 +35,11 @@ function send(client, method, path, body) {
   return new Promise((resolve, reject) => {
     const chunks = [];
     client.dispatch({ method, path, body: JSON.stringify(body) }, {
-      onConnect() {},
-      onHeaders: (status) => assert.equal(status, 200),
-      onData: (chunk) => chunks.push(chunk),
-      onComplete: () => resolve(JSON.parse(Buffer.concat(chunks).toString())),
-      onError: reject,
+      onRequestStart() {},
+      onResponseStart: (_, status) => assert.equal(status, 200),
+      onResponseData: (_, chunk) => chunks.push(chunk),
+      onResponseEnd: () => resolve(JSON.parse(Buffer.concat(chunks).toString())),
+      onResponseError: (_, error) => reject(error),
     });
   });
 }
