@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
+import { memory } from "./memory.js";
 import { libraries } from "./application-libraries.js";
 import { applications } from "./application-workloads.js";
 import { generator, mainThreadTime, median } from "./measure.js";
@@ -173,14 +174,6 @@ function open(library, { root: [kind, name], steps }) {
 /** @param {any} container @param {string} kind */
 function read(container, kind) {
   return kind === "text" ? container.toString() : container.toJSON();
-}
-
-/** The JavaScript heap and WebAssembly memory, after a collection. */
-function memory() {
-  globalThis.gc?.();
-  globalThis.gc?.();
-  const { heapUsed, external } = process.memoryUsage();
-  return heapUsed + external;
 }
 
 /** @param {number} figure */

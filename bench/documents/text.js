@@ -12,6 +12,7 @@ import { cpus } from "node:os";
 import { basename } from "node:path";
 import { gunzipSync } from "node:zlib";
 
+import { memory } from "./memory.js";
 import { cpuTime, median } from "./measure.js";
 import { textEditors } from "./text-editors.js";
 
@@ -105,12 +106,4 @@ function measure(editor) {
     "memory, MB": last.length > 0 ? (last[REPLAYS] - last[0]) / REPLAYS / 1e6 : undefined,
     "mean update, bytes": editor.onUpdate && updateBytes / patches.length,
   };
-}
-
-/** The JavaScript heap and the memory of WebAssembly, in bytes. */
-function memory() {
-  globalThis.gc?.();
-  globalThis.gc?.();
-  const { heapUsed, external } = process.memoryUsage();
-  return heapUsed + external;
 }
