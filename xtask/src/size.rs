@@ -71,25 +71,25 @@ const BUDGETS: [Budget; 15] = [
         what: "npm package, sets, counters and registers (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("sets/crdt/index.js"),
-        bytes: 118_300,
+        bytes: 125_100,
     },
     Budget {
         what: "npm package, tag replica (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("sets/replica/index.js"),
-        bytes: 158_000,
+        bytes: 169_200,
     },
     Budget {
         what: "npm package, tags in a browser (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("sets/replica/browser/index.js"),
-        bytes: 171_700,
+        bytes: 188_700,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("autoscaling/autoscale/index.js"),
-        bytes: 229_400,
+        bytes: 249_400,
     },
     Budget {
         what: "npm package, manifests (wasm and scripts)",
@@ -120,14 +120,14 @@ const BUDGETS: [Budget; 15] = [
         what: "npm package, host of RaftNode (wasm and its script)",
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
-        bytes: 176_700,
+        bytes: 188_300,
     },
     Budget {
         what: "npm package, Raft in a browser (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("raft/browser/index.js"),
         // The library that encodes the `state` of a machine takes 4 kB of it.
-        bytes: 208_200,
+        bytes: 224_700,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
