@@ -2,7 +2,7 @@
 
 use quorate_base::Micros;
 use quorate_recordings::{Choice, Choices, Meaning, TimeUnit};
-use quorate_traces::Gaps;
+use quorate_traces::{Gaps, LoadUnit};
 
 use crate::support::{answered, ask, assert_noted, open, opened, requests};
 
@@ -185,4 +185,8 @@ fn a_name_that_may_be_a_rate_is_never_read_as_counts_without_asking() {
     for name in ["separate_requests", "GET /s/orders", "rate(cpu_seconds)"] {
         assert_eq!(requests(&opened(&named(name)))[0], 600, "{name}");
     }
+    let mut cores = Choices::default();
+    cores.unit = Some(LoadUnit::Cores);
+    let usage = open(named("web_rate").as_bytes(), &cores).unwrap();
+    assert_eq!(usage.notes, [] as [String; 0]);
 }

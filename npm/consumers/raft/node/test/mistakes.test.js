@@ -169,6 +169,10 @@ test("a second parameter of `apply` with a default needs `usesContext`", LIMIT, 
     (_, context = {}) => context.position,
     (_, { position } = {}) => position,
     (_ /* ) */, s = state) => s.count,
+    (
+      _,
+      s = state,
+    ) => s.count,
   ]) {
     const started = startHost(t, "create", { machine: { state, apply } });
     await assert.rejects(started, { code: "bad-argument", message: /must set `usesContext`/ });
