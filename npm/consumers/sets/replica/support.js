@@ -1,12 +1,17 @@
 // What the tests share: seeded choices, polling, directories, and the oracle of random edits.
 
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const LIMIT = { timeout: 120_000 };
+/** The last release, which is not part of the repository. */
+export const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
+/** The options of a test that needs that release. */
+export const UPGRADE = { ...LIMIT, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 export const SECRET = "the secret of these tests";
 /** The seeds of a random test. The full tier runs more. */
 export const SEEDS = Number(process.env.QUORATE_EFFORT) >= 100 ? [1, 2, 3, 4, 5] : [1];

@@ -9,10 +9,8 @@ import { pathToFileURL } from "node:url";
 
 import * as current from "quorate/replica";
 
-import { SEEDS, directory, seeded } from "../support.js";
+import { PACKAGE, SEEDS, UPGRADE, directory, seeded } from "../support.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
-const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const IDS = [1, 2, 3];
 const STEP_MICROS = 50_000;
 /** Long tags fill the files, so that both releases replace them. */
@@ -120,7 +118,7 @@ async function startReleased(t, seed, options) {
 
 // With the low limit, each release prunes tombstones that the members of the other have not seen.
 for (const options of [{}, { maxTombstones: 8 }]) {
-  test(`an upgrade and a rollback keep every edit, with ${JSON.stringify(options)}`, LIMIT, async (t) => {
+  test(`an upgrade and a rollback keep every edit, with ${JSON.stringify(options)}`, UPGRADE, async (t) => {
     for (const seed of SEEDS) {
       const { old, group } = await startReleased(t, seed, options);
       for (const release of [current, old]) {
