@@ -301,6 +301,10 @@ pub(crate) fn seconds_of_rate(name: &str) -> Option<u64> {
 /// Whether a name has a rate's unit anywhere, or the word `rate`. That proves nothing: `rpm_downloads` is a count.
 pub(crate) fn may_be_rate(name: &str) -> bool {
     let lowercase = name.to_ascii_lowercase();
+    // The end of a name says what its values are, as in Artillery's `rps.count`.
+    if lowercase.ends_with("count") {
+        return false;
+    }
     let mut ends = lowercase.match_indices([' ', '_', '-', '.', ':', ',', '(', '[']);
     has_word(name, &["rate", "irate", "rps", "qps"])
         || ends.any(|(end, _)| rate_at_end(&lowercase[..end]).is_some())
