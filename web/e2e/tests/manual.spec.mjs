@@ -11,11 +11,11 @@ test("a search by keyboard loads the index, forgives a typo and opens the sectio
   const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   expect(loaded.filter((name) => name.includes("search"))).toEqual([]);
   await page.keyboard.press("/");
-  await page.keyboard.type("workbench limts");
-  await expect(page.getByRole("dialog").getByRole("link").first()).toContainText("The Scaling workbench › Limits");
+  await page.keyboard.type("workbench advancd tools");
+  await expect(page.getByRole("dialog").getByRole("link").first()).toContainText("Workbench reference › Advanced tools");
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
-  await expect(page).toHaveURL(/manual\/guides\/workbench\.html#limits$/);
+  await expect(page).toHaveURL(/manual\/reference\/workbench\.html#advanced-tools$/);
 });
 
 test("a question finds other forms of its words, and a short word matches only itself", async ({ page }) => {

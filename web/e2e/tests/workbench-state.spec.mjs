@@ -97,9 +97,9 @@ test("a field takes a decimal comma, and keeps an ambiguous number with a questi
   await bench.set("CPU request", "1,500");
   await expect(request).toHaveValue("1,500");
   expect(await request.evaluate((field) => field.validationMessage)).toContain("1500 or 1.5");
-  await bench.set("CPU request", "750,0");
+  await bench.set("CPU request", "250,0");
   await page.reload();
-  await expect(request).toHaveValue("750");
+  await expect(request).toHaveValue("250");
 });
 
 test("a link has no text of a file, not even the name of the chosen column", async ({ bench, page }) => {
