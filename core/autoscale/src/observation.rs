@@ -348,9 +348,9 @@ fn validate_samples(nodes: &[NodeSample]) -> Result<(), ObservationError> {
     if total > u64::from(Observation::MAX_NODES) {
         return Err(ObservationError::TooMany(total));
     }
-    let overlap = |pair: &&[NodeSample]| pair[0].end_id() > Some(pair[1].node.0);
-    match nodes.windows(2).find(overlap) {
-        Some(pair) => Err(ObservationError::NodeTwice(pair[1].node)),
+    let overlap = |[first, next]: &&[NodeSample; 2]| first.end_id() > Some(next.node.0);
+    match nodes.array_windows().find(overlap) {
+        Some([_, next]) => Err(ObservationError::NodeTwice(next.node)),
         None => Ok(()),
     }
 }

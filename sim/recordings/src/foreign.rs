@@ -51,9 +51,10 @@ pub(crate) fn of_table(sample: &Sample) -> Option<&'static str> {
     let is_time = |cell: &Cell| cell.is_date || cell.is_clock;
     let number = |cell: &Cell| cell.text.parse::<u32>().ok().map(u64::from);
     let counts_up =
-        |pair: &[Cell]| number(&pair[0]).is_some_and(|one| number(&pair[1]) == Some(one + 1));
+        |[cell, next]: &[Cell; 2]| number(cell).is_some_and(|one| number(next) == Some(one + 1));
     let axis = first.last_chunk::<AXIS>()?;
-    let is_axis = axis.iter().all(is_time) || axis.windows(2).all(counts_up) && !first[0].is_number;
+    let is_axis =
+        axis.iter().all(is_time) || axis.array_windows().all(counts_up) && !first[0].is_number;
     let has_times =
         super::names::is_time(&first[0].text) && second[0].is_number || second.iter().any(is_time);
     (is_axis && !has_times).then_some(

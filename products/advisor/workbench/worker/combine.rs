@@ -43,12 +43,11 @@ pub fn method(group: &[Rc<Recording>]) -> Option<Method> {
     if end - begin >= 2 * i128::from(coarsest.step().0) {
         return Some(Method::Add);
     }
-    let follows = |pair: &[&Trace]| {
-        pair[0].step() == pair[1].step()
-            && lead(pair[1], pair[0]) >= i128::from(pair[0].last().offset.0)
+    let follows = |[first, next]: &[&Trace; 2]| {
+        first.step() == next.step() && lead(next, first) >= i128::from(first.last().offset.0)
     };
     in_order(group)
-        .windows(2)
+        .array_windows()
         .all(follows)
         .then_some(Method::Join)
 }

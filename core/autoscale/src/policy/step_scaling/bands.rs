@@ -76,11 +76,11 @@ impl Bands {
                 _ => {}
             }
         }
-        for pair in bands.windows(2) {
-            if pair[0].upper_bound.is_none() || pair[0].upper_bound != pair[1].lower_bound {
+        for [low, high] in bands.array_windows() {
+            if low.upper_bound.is_none() || low.upper_bound != high.lower_bound {
                 return Err(BandError::NotAdjacent {
-                    upper: pair[0].upper_bound,
-                    lower: pair[1].lower_bound,
+                    upper: low.upper_bound,
+                    lower: high.lower_bound,
                 });
             }
         }

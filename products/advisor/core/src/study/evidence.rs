@@ -214,10 +214,10 @@ fn plateau(levels: &[u64], request: Option<u64>) -> Option<u64> {
     // The relative changes between neighbouring rows within a range, plus one so that none counts as missing.
     let changes = |low: u64, high: u64| -> Vec<u64> {
         let pairs = levels
-            .windows(2)
+            .array_windows::<2>()
             .filter(|pair| pair.iter().all(|it| (low.max(1)..=high).contains(it)));
         pairs
-            .map(|pair| 1 + scaled(pair[0].abs_diff(pair[1]), 10_000, pair[0]))
+            .map(|&[from, to]| 1 + scaled(from.abs_diff(to), 10_000, from))
             .collect()
     };
     let [low, high] = APPROACH.map(|it| scaled(top, it, 1_000));

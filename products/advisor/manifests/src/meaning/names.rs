@@ -48,8 +48,8 @@ impl Words {
 
     /// Whether the name has `first`, followed by any of `words`.
     fn has_pair(&self, first: &str, words: &str) -> bool {
-        let mut pairs = self.0.windows(2);
-        pairs.any(|pair| pair[0] == first && is_among(&pair[1], words))
+        let mut pairs = self.0.array_windows();
+        pairs.any(|[word, next]| word == first && is_among(next, words))
     }
 
     fn ends_with(&self, words: &str) -> bool {

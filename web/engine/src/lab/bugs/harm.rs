@@ -173,10 +173,10 @@ fn actions(lab: &Lab) -> impl DoubleEndedIterator<Item = &Action> {
 /// Whether every node runs, is connected and has seen the same updates. No later message can change a set then.
 fn is_synced(snapshot: &Snapshot) -> bool {
     let replicas = &snapshot.sets.replicas;
-    let mut pairs = replicas.windows(2);
+    let mut pairs = replicas.array_windows();
     snapshot.links.is_empty()
         && replicas.len() == snapshot.nodes.len()
-        && pairs.all(|pair| pair[0].context == pair[1].context)
+        && pairs.all(|[one, other]| one.context == other.context)
 }
 
 /// An add or a remove that the scenario performed.

@@ -37,10 +37,10 @@ impl Agreement {
         let mut groups: Vec<_> = by_dots.into_values().collect();
         groups.sort_by_key(|group| (std::cmp::Reverse(group.len()), group[0]));
         let mut nodes = snapshot.nodes.iter();
-        let mut pairs = snapshot.sets.replicas.windows(2);
+        let mut pairs = snapshot.sets.replicas.array_windows();
         Self {
             groups,
-            is_synced: pairs.all(|pair| pair[0].context == pair[1].context),
+            is_synced: pairs.all(|[one, other]| one.context == other.context),
             is_any_down: nodes.any(|node| node.process == ProcessState::Crashed),
         }
     }
