@@ -22,7 +22,8 @@ fn the_replay_and_the_generated_world_agree_on_late_and_averaged_metrics() {
     for (seed, (preset, pipeline)) in (0..scaled(60)).zip(presets.into_iter().cycle()) {
         let mut load = Load::sized(seed, 4, 30.0);
         // Both start with one node. An HPA would keep a difference in the first fleets that is within its tolerance.
-        load.rows[0] = 0.5;
+        // That lasts for a whole window, because only the world has a past to average, and `quorate` learns from it.
+        load.rows[..5].fill(0.5);
         let sensors = Sensors {
             delay: USUAL.times(pipeline.delay.into()),
             start_up_cpu: 300,
