@@ -126,7 +126,7 @@ test("with reduced motion it opens paused, and draws no message and no slide", a
   await expect(dashboard.button("Play")).toBeVisible();
   expect(await dashboard.time()).toBe(30);
   // The new nodes have just been ordered, and the leader's appends are in flight.
-  await dashboard.advanceTo(59);
+  await dashboard.advanceTo(61.2);
   await expect(dashboard.nodes.nth(4)).toHaveAttribute("style", "left: 50.0%; top: 100.0%");
   await expect(page.locator(".flight")).toHaveCount(0);
   await page.emulateMedia({ reducedMotion: "no-preference" });
@@ -190,7 +190,7 @@ test.describe(() => {
       await dashboard.button(/Cut off n2$/).tap();
       await expect(page.getByText("Tap an element or a name.")).toBeVisible();
       // A finger may miss the icon.
-      const { x, y } = await dashboard.button("Remove apple on n1").boundingBox();
+      const { x, y } = await dashboard.button("Remove apple on n1").locator("svg").boundingBox();
       await page.touchscreen.tap(x - 4, y - 4);
       await expect(page).toHaveURL(/\.cut\.2,\d+\.remove\.1\.apple&/);
     });
