@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use quorate_base::NodeId;
-use quorate_tag_store::LogFiles;
+use quorate_tag_store::{LogFiles, TagStore};
 
 use super::TagError;
 use super::config::Members;
@@ -18,6 +18,9 @@ const DRAFT: &str = "tags.draft";
 pub(super) const DROPPED: &str = "tags.dropped";
 /// Two lines of `ID=ADDRESS` pairs: the members that were configured, and those that have replaced them.
 const MEMBERS: &str = "tags.members";
+
+/// Reads a [backup](super::TagNode::backup): a header with its size, and then the log. Its `limit` is that size.
+pub type TagBackup = io::Take<io::Chain<io::Cursor<Vec<u8>>, File>>;
 const MEMBERS_DRAFT: &str = "tags.members.draft";
 
 /// All methods block.
@@ -87,9 +90,12 @@ impl Files {
         }
     }
 
-    /// The log so far. Appends do not change those bytes, and a rewrite leaves an open file as it is.
-    pub(super) fn backup(&self) -> io::Result<io::Take<File>> {
-        Ok(File::open(self.directory.path_of(LOG))?.take(self.log_bytes))
+    /// A header and the log so far. Appends do not change those bytes, and a rewrite leaves an open file as it is.
+    pub(super) fn backup(&self) -> io::Result<TagBackup> {
+        let header = TagStore::backup_header(self.log_bytes);
+        let size = header.len() as u64 + self.log_bytes;
+        let log = File::open(self.directory.path_of(LOG))?;
+        Ok(io::Cursor::new(header).chain(log).take(size))
     }
 
     /// Returns the saved members, unless the configuration has changed since.

@@ -160,12 +160,11 @@ fn next_lines(snapshot: &TagSnapshot, cursor: &mut Option<Vec<u8>>) -> Option<St
 
 pub(super) async fn backup(server: State, wait: Wait) -> Reply {
     wait.before_read(&server).await?;
-    let log = server.node.backup().await?;
-    let length = log.limit();
-    let chunks = ReaderStream::with_capacity(
-        tokio::fs::File::from_std(log.into_inner()).take(length),
-        CHUNK_BYTES,
-    );
+    let backup = server.node.backup().await?;
+    let length = backup.limit();
+    let (start, log) = backup.into_inner().into_inner();
+    let reader = start.chain(tokio::fs::File::from_std(log));
+    let chunks = ReaderStream::with_capacity(reader.take(length), CHUNK_BYTES);
     Ok(typed(
         BINARY,
         (

@@ -60,8 +60,11 @@ test("legacy sets are merged before they become labels", async (t) => {
 test("a restore overwrites nothing, and a fork goes back in time", async (t) => {
   const [node] = await cluster(t, 1);
   const backup = join(scratch(), "backup");
-  await ok(node, "PATCH /objects/a", { addLabels: ["x"] });
+  await ok(node, "PATCH /objects/a", { addLabels: ["old"] });
   await node.run(["backup", backup]);
+  const earlierSize = readFileSync(backup).length;
+  await ok(node, "PATCH /objects/a", { addLabels: ["x"], removeLabels: ["old"] });
+  await node.run(["backup", backup, "--overwrite"]);
   const { token } = await ok(node, "DELETE /objects/a");
   assert.match((await node.run(["restore", backup])).errors, /in use/);
   await node.stop();
@@ -69,7 +72,8 @@ test("a restore overwrites nothing, and a fork goes back in time", async (t) => 
   assert.match((await node.run(["backup", backup, "--overwrite"])).errors, /no answer/);
   assert.match((await node.run(["restore", backup])).errors, /has a log/);
   node.options.DIR = scratch();
-  for (const end of [0, -1]) {
+  // At the earlier size, a copy ends between two records.
+  for (const end of [0, earlierSize, -1]) {
     assert.match((await node.run(["restore", "-"], readFileSync(backup).subarray(0, end))).errors, /incomplete/);
   }
   node.options.CLUSTER = "second";

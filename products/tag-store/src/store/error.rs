@@ -94,6 +94,17 @@ pub enum TagStoreError {
         /// The length of its complete records.
         whole: usize,
     },
+    /// A backup ends before the size that its [header](crate::TagStore::backup_header) states.
+    #[error(
+        "the backup is incomplete: only {whole} of its {size} bytes can be read; copy it again, or use another"
+    )]
+    #[non_exhaustive]
+    ShortBackup {
+        /// The length of its complete records.
+        whole: usize,
+        /// The size that it states.
+        size: usize,
+    },
     /// A write exceeds a limit of the [`ClusterConfig`](crate::ClusterConfig).
     #[error("the {what} has {bytes} bytes, and the limit is {limit}; split it, or raise the limit")]
     #[non_exhaustive]

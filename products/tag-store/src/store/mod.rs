@@ -221,6 +221,14 @@ impl TagStore {
         Log::fork(log, name)
     }
 
+    /// Returns the bytes to write before a copy of a log that has `log_bytes` bytes.
+    ///
+    /// They state the backup's size, so that [`restore`](Self::restore) and [`fork`](Self::fork) refuse it if it is cut
+    /// short later. Without them, a copy that ends between two records reads as an older backup.
+    pub fn backup_header(log_bytes: u64) -> Vec<u8> {
+        log::size_record(log_bytes)
+    }
+
     /// Copies a backup for a node that has lost its log.
     ///
     /// A node that starts from the result is not [ready](TagStatus::is_ready) until it has caught up, like one with an
@@ -229,7 +237,7 @@ impl TagStore {
     ///
     /// # Errors
     ///
-    /// Fails if the backup is damaged.
+    /// Fails if the backup is damaged, or shorter than its [header](Self::backup_header) says.
     pub fn restore(backup: &[u8]) -> Result<Vec<u8>, TagStoreError> {
         Log::restored(backup)
     }

@@ -14,13 +14,15 @@ use quorate_replica::internal::change_log::{
 };
 use quorate_replica::{Change, ChangeLogError, Replica};
 
-use crate::store::migrations;
+use crate::store::{TagStoreError, migrations};
 
 /// The first byte of a record with entries. Lower numbers are those of a change log, and of changes as entries.
 const ENTRIES: u8 = 9;
 const NAME: u8 = 10;
 const FILLED: u8 = 11;
 const PIECE: u8 = 12;
+/// The first byte of the piece that has a backup's size. Every release skips a piece that precedes a snapshot's start.
+const SIZE: u8 = 255;
 
 /// The entries for one record.
 #[derive(Debug, Default)]
@@ -44,6 +46,8 @@ struct Replay<'a> {
     /// `None` until the first snapshot is complete.
     store: Option<Store>,
     pieces: Vec<&'a [u8]>,
+    /// The size that a backup states. It is 0 for a node's own log, which has no fixed end.
+    size: usize,
 }
 
 impl Entries {
@@ -91,14 +95,29 @@ impl Entries {
     }
 }
 
+/// Returns the record that goes before a log in a backup. It has the size of both.
+pub(in crate::store) fn size_record(log_bytes: u64) -> Vec<u8> {
+    let stating = |size: u64| {
+        let mut entries = Entries::default();
+        entries.add_piece(&[&[SIZE], &size.to_le_bytes()[..]].concat());
+        entries.to_record()
+    };
+    stating(stating(0).len() as u64 + log_bytes)
+}
+
 /// Returns a log's header, its store, and the length of its complete records.
-pub(super) fn read(bytes: &[u8]) -> Result<(Header, Store, usize), ChangeLogError> {
+pub(super) fn read(bytes: &[u8]) -> Result<(Header, Store, usize), TagStoreError> {
     let mut replay = Replay::default();
     let whole = read_records(bytes, |reader, offset| replay.record(reader, offset))?;
+    // A copy that ends between two records would pass for an older backup, which lacks the latest writes.
+    if whole < replay.size {
+        let size = replay.size;
+        return Err(TagStoreError::ShortBackup { whole, size });
+    }
     // A crash tears only the last record. Here commits were written into a file that was replaced under the node.
     if !replay.header.names.is_empty() && ends_with_record(&bytes[whole..]) {
         let why = Reader::bad_value(0, "a whole record, although others follow").into();
-        return Err(ChangeLogError::Damaged { offset: whole, why });
+        return Err(ChangeLogError::Damaged { offset: whole, why }.into());
     }
     // A log is installed whole. One that ends within its first snapshot is a bad copy, and not an empty node.
     let why = Reader::bad_value(0, "the rest of the log's snapshot").into();
@@ -149,6 +168,13 @@ impl<'a> Replay<'a> {
     }
 
     fn piece(&mut self, bytes: &'a [u8]) -> Result<(), EncodingError> {
+        if let [SIZE, size @ ..] = bytes
+            && let Ok(size) = size.try_into()
+        {
+            let size = usize::try_from(u64::from_le_bytes(size)).unwrap_or(usize::MAX);
+            self.size = self.size.max(size);
+            return Ok(());
+        }
         // Earlier pieces belong to a transfer that was given up.
         if Piece::is_begin(bytes) {
             self.pieces.clear();

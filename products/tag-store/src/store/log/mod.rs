@@ -11,6 +11,7 @@ use core::mem;
 
 pub(super) use files::Closure;
 pub use files::{LogFiles, LogWrite};
+pub(super) use format::size_record;
 
 use quorate_base::Micros;
 use quorate_crdt::{ReplicaId, Store};

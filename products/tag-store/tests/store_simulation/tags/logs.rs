@@ -230,6 +230,34 @@ fn a_truncated_backup_is_not_forked_and_commits_after_a_torn_record_are_not_drop
 }
 
 #[test]
+fn a_backup_with_a_header_is_restored_only_if_it_is_whole() {
+    let mut cluster = Cluster::new(0, 1);
+    for object in 0..5 {
+        cluster.write(0, tag(object, 0));
+        cluster.tick();
+    }
+    let log = &cluster.nodes[0].disk.log;
+    let header = TagStore::backup_header(log.len() as u64);
+    let backup = [&header[..], log].concat();
+    let restored = open(&TagStore::restore(&backup).unwrap()).unwrap();
+    assert_eq!(restored.keyspace().keys().count(), 5);
+    assert_eq!(
+        TagStore::fork(&backup, "other").unwrap(),
+        TagStore::fork(log, "other").unwrap()
+    );
+
+    for end in 0..backup.len() {
+        let copy = &backup[..end];
+        for result in [TagStore::restore(copy), TagStore::fork(copy, "other")] {
+            let error = result.unwrap_err();
+            if end >= header.len() {
+                assert_matches!(error, TagStoreError::ShortBackup { size, .. } if size == backup.len());
+            }
+        }
+    }
+}
+
+#[test]
 fn a_commit_without_changes_writes_nothing_even_to_a_torn_log() {
     let mut cluster = Cluster::new(0, 1);
     cluster.nodes[0].disk.log.extend(b"QR");
