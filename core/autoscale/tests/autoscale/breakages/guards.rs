@@ -185,14 +185,14 @@ fn flap_budgets_hold(subject: Subject) -> Finding {
             ..GuardSettings::default()
         });
         let done = history(&mut bench, &mut random, 600);
-        let reverses = |pair: &&[Done]| {
-            (pair[0].to > pair[0].from) != (pair[1].to > pair[1].from)
-                && pair[1].at.since(pair[0].at) < settings.flap_within
+        let reverses = |[first, second]: &&[Done; 2]| {
+            (first.to > first.from) != (second.to > second.from)
+                && second.at.since(first.at) < settings.flap_within
         };
         let flaps: Vec<Micros> = done
-            .windows(2)
+            .array_windows()
             .filter(reverses)
-            .map(|pair| pair[1].at)
+            .map(|[_, second]| second.at)
             .collect();
         for last in &flaps {
             let within = flaps

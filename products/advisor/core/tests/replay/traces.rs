@@ -98,15 +98,15 @@ fn apple(trace: &Trace) -> [Series; 2] {
 fn taxi(trace: &Trace) -> Series {
     const PARTS: u64 = 6;
     let rows = counts(trace);
-    let between = |pair: &[u64]| {
-        let (from, to) = (pair[0] / 1_000, pair[1] / 1_000);
+    let between = |pair: &[u64; 2]| {
+        let [from, to] = pair.map(|milli| milli / 1_000);
         (0..PARTS).map(move |part| (from * (PARTS - part) + to * part) / PARTS * 1_000)
     };
     Series {
         name: "taxi",
         interval: Micros(trace.step().0 / PARTS),
         peak_milli: trace.peak_milli(),
-        counts: rows.windows(2).flat_map(between).collect(),
+        counts: rows.array_windows().flat_map(between).collect(),
     }
 }
 

@@ -29,6 +29,6 @@ proptest! {
                 .any(|other| other != point && (0..3).all(|axis| other[axis] <= point[axis]));
             prop_assert_eq!(front.contains(&place), !beaten, "{:?}", point);
         }
-        prop_assert!(front.windows(2).all(|pair| points[pair[0]] <= points[pair[1]]));
+        prop_assert!(front.is_sorted_by_key(|&place| points[place]));
     }
 }

@@ -463,8 +463,8 @@ proptest! {
             } else {
                 ("MetricIntervalUpperBound", "MetricIntervalLowerBound")
             };
-            for pair in steps.windows(2) {
-                prop_assert_eq!(&pair[0][outer], &pair[1][inner]);
+            for [step, next] in steps.array_windows() {
+                prop_assert_eq!(&step[outer], &next[inner]);
             }
             prop_assert!(steps.last().unwrap()[outer].is_null());
         }

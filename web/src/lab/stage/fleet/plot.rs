@@ -171,15 +171,15 @@ impl Plot {
         let mut times: Vec<_> = changes.filter(|at| *at < end).chain([end]).collect();
         times.sort_unstable();
         let (mut overload, mut unused) = (String::new(), String::new());
-        for pair in times.windows(2) {
-            let load = value_at(&self.note.load, pair[0]);
-            let capacity = value_at(&score.ready, pair[0]) * self.node_capacity;
+        for &[from, to] in times.array_windows() {
+            let load = value_at(&self.note.load, from);
+            let capacity = value_at(&score.ready, from) * self.node_capacity;
             let path = if load > capacity {
                 &mut overload
             } else {
                 &mut unused
             };
-            let (left, right) = (self.x(pair[0]), self.x(pair[1]));
+            let (left, right) = (self.x(from), self.x(to));
             // Writing to a string cannot fail.
             let _ = write!(
                 path,

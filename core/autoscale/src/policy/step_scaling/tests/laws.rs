@@ -44,11 +44,13 @@ fn rising_bands() -> impl Strategy<Value = Bands> {
         let mut ends: Vec<Option<i64>> = bounds.into_iter().map(Some).collect();
         ends.insert(0, None);
         ends.push(None);
-        let steps = (0..).zip(ends.windows(2)).map(|(at, ends)| StepAdjustment {
-            lower_bound: ends[0],
-            upper_bound: ends[1],
-            adjustment: weakest + at * more,
-        });
+        let steps = (0..)
+            .zip(ends.array_windows())
+            .map(|(at, &[lower_bound, upper_bound])| StepAdjustment {
+                lower_bound,
+                upper_bound,
+                adjustment: weakest + at * more,
+            });
         Bands::new(steps.collect()).unwrap()
     })
 }
