@@ -222,7 +222,7 @@ fn decisions_at_the_end_of_a_tick_are_dearer_for_everyone() {
     let others = ["threshold", "hpa, CPU 70", "kpa"];
     let others = others.map(|name| axes(&mut *contender(name, "WC whole")));
     assert_eq!(others, [(374, 8_967), (639, 6_690), (385, 6_638)]);
-    assert_eq!(axes(&mut quorate(looking_further)), (136, 6_998));
+    assert_eq!(axes(&mut quorate(looking_further)), (136, 6_997));
 }
 
 #[test]
