@@ -258,6 +258,21 @@ fn a_backup_with_a_header_is_restored_only_if_it_is_whole() {
 }
 
 #[test]
+fn a_backup_whose_end_was_never_copied_is_refused_although_it_has_its_size() {
+    let mut cluster = Cluster::new(0, 1);
+    let copied = cluster.nodes[0].disk.log.len();
+    (0..500).for_each(|object| _ = cluster.write(0, tag(object, 0)));
+    cluster.tick();
+    let mut log = cluster.nodes[0].disk.log.clone();
+    log[copied..].fill(0);
+    let backup = [TagStore::backup_header(log.len() as u64), log].concat();
+    assert_matches!(
+        TagStore::restore(&backup),
+        Err(TagStoreError::ShortBackup { .. })
+    );
+}
+
+#[test]
 fn a_commit_without_changes_writes_nothing_even_to_a_torn_log() {
     let mut cluster = Cluster::new(0, 1);
     cluster.nodes[0].disk.log.extend(b"QR");
