@@ -41,7 +41,7 @@ pub struct State {
     reported_at: Option<Micros>,
     /// Whether `last_action` was only seen in an observation, so that its report may still come.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "core::ops::Not::not"))]
-    is_unreported: bool,
+    pub(super) is_unreported: bool,
     /// The requested size in the last observation, if that had one.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub(super) shown_size: Option<u32>,

@@ -596,6 +596,9 @@ impl Controller {
         };
         // Otherwise the next evaluation would move this change back too, and shorten its cooldown.
         self.state.autoscaler.follow_clock(&self.policy, now);
+        // No observation counts while an order is open, so none has shown this change. After a step of the clock, it
+        // could otherwise pass for the late report of an earlier resize, and use no budget.
+        self.state.autoscaler.is_unreported = false;
         self.state.autoscaler.executed(&self.policy, change);
     }
 }

@@ -290,7 +290,8 @@ impl<'a> History<'a> {
 #[test]
 fn the_controller_does_what_its_model_does_and_a_restart_loses_no_progress() {
     let mut situations = BTreeMap::new();
-    for seed in 0..scaled(2_000) {
+    // In seed 284, the clock steps back between someone else's resize and the end of an order.
+    for seed in (0..scaled(2_000)).chain([284]) {
         println!("seed {seed}");
         let mut history = History::new(seed, &mut situations);
         for _ in 0..STEPS {
