@@ -162,6 +162,13 @@ impl Found {
         }
     }
 
+    /// For how many seconds the numbers are, if they are read as rates.
+    fn seconds_of_rates(&self) -> u64 {
+        let name = self.name.split('{').next().unwrap_or_default();
+        let possible = || number::seconds_of_possible_rate(name);
+        self.seconds.or_else(possible).unwrap_or(1)
+    }
+
     /// The choices that belong to the hash of the trace.
     fn selection(&self, numbers: Meaning, choices: &Choices) -> String {
         let numbers = match numbers {
@@ -379,7 +386,6 @@ fn regularize(found: &mut Found, numbers: Meaning, choices: &Choices) -> Result<
     let Found {
         content,
         notes,
-        name,
         columns,
         recorded_times,
         ..
@@ -395,12 +401,6 @@ fn regularize(found: &mut Found, numbers: Meaning, choices: &Choices) -> Result<
     }
     if numbers == Meaning::Increases {
         content.take_increases(!matches!(spacing, Spacing::Irregular(_)));
-    } else if choices.numbers.is_none() && names::is_counter(name) && content.only_grows() {
-        notes.push(format!(
-            "`{name}` looks like a cumulative counter, so the load never falls. Query `rate({name}[5m])` \
-             instead, or use {}",
-            Choice::Numbers(Meaning::Increases)
-        ));
     }
     if let Spacing::Irregular(shortest) = spacing
         && choices.strict
@@ -416,7 +416,7 @@ fn regularize(found: &mut Found, numbers: Meaning, choices: &Choices) -> Result<
 fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, OpenError> {
     let numbers = choices.numbers.unwrap_or(found.meaning());
     regularize(&mut found, numbers, choices)?;
-    let seconds = (numbers == Meaning::Rates).then_some(found.seconds.unwrap_or(1));
+    let seconds = (numbers == Meaning::Rates).then(|| found.seconds_of_rates());
     let zone = found.content.start.map(|(clock, _)| clock);
     let selection = found.selection(numbers, choices);
     let (trace, report) =

@@ -198,6 +198,7 @@ pub(crate) fn power(name: &str) -> i32 {
     // The last is the one before it, in a file that is not in UTF-8.
     let signs = [
         "(k)",
+        "(k/",
         "(000)",
         "(000s)",
         "('000)",
@@ -208,7 +209,9 @@ pub(crate) fn power(name: &str) -> i32 {
         "(×1000)",
         "(\u{fffd}1000)",
     ];
-    if is_named(&["thousand", "thousands"]) || signs.iter().any(|sign| name.contains(sign)) {
+    if is_named(&["thousand", "thousands", "krps", "kqps"])
+        || signs.iter().any(|sign| name.contains(sign))
+    {
         3
     } else if is_named(&["million", "millions"]) {
         6
@@ -226,7 +229,7 @@ pub(crate) fn has_word(name: &str, wanted: &[&str]) -> bool {
 }
 
 /// The words of a name in lower case, split at punctuation and in `camelCase`.
-fn words(name: &str) -> Vec<String> {
+pub(crate) fn words(name: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     let mut previous = ' ';
     for next in name.chars() {

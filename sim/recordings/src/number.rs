@@ -6,12 +6,23 @@
 use std::fmt::Write as _;
 
 use super::choices::{Answer, Choice, DecimalSign, Question};
-use super::encoding;
-use super::names::has_word;
+use super::{encoding, names};
 use crate::rows::{FieldFault, count_milli, cut};
 
 /// Fewer numbers can all have three decimals by chance.
 const FEW_NUMBERS: usize = 5;
+
+/// The words before the unit of a rate.
+const PER: [&str; 4] = ["per", "pro", "por", "par"];
+/// Requests or queries per unit of time, and the seconds of that unit.
+const ABBREVIATIONS: [(&str, u64); 6] = [
+    ("rps", 1),
+    ("qps", 1),
+    ("rpm", 60),
+    ("qpm", 60),
+    ("rph", 3_600),
+    ("qph", 3_600),
+];
 
 /// What a column has shown about its decimal sign.
 #[derive(Clone, Copy, Debug, Default)]
@@ -298,16 +309,40 @@ pub(crate) fn seconds_of_rate(name: &str) -> Option<u64> {
         .find_map(rate_at_end)
 }
 
-/// Whether a name has a rate's unit anywhere, or the word `rate`. That proves nothing: `rpm_downloads` is a count.
-pub(crate) fn may_be_rate(name: &str) -> bool {
-    let lowercase = name.to_ascii_lowercase();
+/// How many seconds the numbers are probably for, if any part of a name suggests a rate: `reqPerSec`, `rpm_avg`,
+/// `rate5m`. That proves nothing: `rpm_downloads` is a count.
+pub(crate) fn seconds_of_possible_rate(name: &str) -> Option<u64> {
     // The end of a name says what its values are, as in Artillery's `rps.count`.
-    if lowercase.ends_with("count") {
-        return false;
+    if name.to_ascii_lowercase().ends_with("count") {
+        return None;
     }
+    let words = names::words(name);
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    let unit_at = |start: usize| match words[start..] {
+        ["req" | "reqs" | "requests", unit @ ("s" | "sec"), ..] => seconds_of_unit(unit),
+        [per, unit, ..] if PER.contains(&per) => seconds_of_unit(unit),
+        [word, ..] => seconds_of_word(word.trim_end_matches(|it: char| it.is_ascii_digit())),
+        [] => None,
+    };
+    let lowercase = name.to_ascii_lowercase();
     let mut ends = lowercase.match_indices([' ', '_', '-', '.', ':', ',', '(', '[']);
-    has_word(name, &["rate", "irate", "rps", "qps"])
-        || ends.any(|(end, _)| rate_at_end(&lowercase[..end]).is_some())
+    let is_rate = |word: &&str| {
+        let word = word.trim_end_matches(|it: char| it.is_ascii_digit());
+        ["rate", "irate", "throughput", "durchsatz"].contains(&word)
+    };
+    // A unit comes first, because `rate_per_minute` has both.
+    ends.find_map(|(end, _)| rate_at_end(&lowercase[..end]))
+        .or_else(|| (0..words.len()).find_map(unit_at))
+        .or_else(|| words.iter().any(is_rate).then_some(1))
+}
+
+/// The seconds of a rate that is one word, perhaps with a prefix: `avgrps`, `persec`.
+fn seconds_of_word(word: &str) -> Option<u64> {
+    let abbreviated = ABBREVIATIONS.iter().find(|(it, _)| word.ends_with(it));
+    // With a single letter, `perm` and `pers` would be rates.
+    let unit = word.rsplit_once("per").map(|(_, unit)| unit);
+    let spelled = || seconds_of_unit(unit.filter(|unit| unit.len() > 1)?);
+    abbreviated.map(|&(_, seconds)| seconds).or_else(spelled)
 }
 
 fn rate_at_end(name: &str) -> Option<u64> {
@@ -316,12 +351,16 @@ fn rate_at_end(name: &str) -> Option<u64> {
     let unit = &name[rest.len()..];
     let before = rest.trim_end_matches([' ', '_', '-']);
     let word_before = before.rsplit(|it: char| !it.is_alphabetic()).next();
-    let is_per =
-        before.ends_with('/') || matches!(word_before, Some("per" | "pro" | "por" | "par"));
+    let is_per = before.ends_with('/') || word_before.is_some_and(|word| PER.contains(&word));
     match unit {
         "rps" | "qps" | "tps" | "reqps" | "ops" => Some(1),
         "rpm" => Some(60),
-        _ if !is_per => None,
+        _ => seconds_of_unit(unit).filter(|_| is_per),
+    }
+}
+
+fn seconds_of_unit(unit: &str) -> Option<u64> {
+    match unit {
         "s" | "sec" | "secs" | "second" | "sek" | "sekunde" | "seg" | "segundo" | "seconde" => {
             Some(1)
         }

@@ -3,6 +3,8 @@
 //! A reading that is probably wrong becomes a question, and each answer settles it. One that is only unusual gets a
 //! note.
 
+use quorate_base::Micros;
+
 use super::choices::{Answer, Choice, Choices, Meaning, Question, TimeUnit};
 use super::form::span;
 use super::spacing::Spacing;
@@ -23,20 +25,36 @@ pub(crate) fn of_values(found: &Found, spacing: Spacing, choices: &Choices) -> O
     let is_irregular = matches!(spacing, Spacing::Irregular(_));
     // CPU usage is a level, whatever its query calls it.
     let is_cpu = choices.is_cpu() || cpu::is_usage(name);
+    let is_counted = found.meaning() == Meaning::Counts && !is_cpu;
+    let counts = || answer(Meaning::Counts, "the values are counts for each row");
     let mut question = match names::other_quantity(name) {
         Some(quantity) if choices.column.is_none() => Question {
             what: format!("`{name}` looks like {quantity}, not a load"),
             answers: vec![answer(found.meaning(), "replay it as the load anyway")],
         },
         // Read as counts, rates in rows of five minutes would be 300 times too low.
-        _ if found.meaning() == Meaning::Counts && !is_cpu && number::may_be_rate(name) => {
+        _ if is_counted && let Some(seconds) = number::seconds_of_possible_rate(name) => {
+            let rates = match seconds {
+                1 => "the values are rates per second".into(),
+                _ => format!(
+                    "the values are rates per {}",
+                    span(Micros::from_secs(seconds))
+                ),
+            };
             Question {
                 what: format!(
                     "`{name}` may be a rate, but does not end with a unit such as `/s` or `/min`"
                 ),
+                answers: vec![answer(Meaning::Rates, &rates), counts()],
+            }
+        }
+        // Read as counts, each row would have all requests since the program started.
+        _ if is_counted && names::is_counter(name) && found.content.looks_cumulative() => {
+            Question {
+                what: format!("`{name}` looks like a cumulative counter"),
                 answers: vec![
-                    answer(Meaning::Rates, "the values are rates per second"),
-                    answer(Meaning::Counts, "the values are counts for each row"),
+                    answer(Meaning::Increases, "the load is its increase"),
+                    counts(),
                 ],
             }
         }

@@ -55,10 +55,20 @@ impl Content {
         self
     }
 
-    /// Whether the numbers never fall, and rise.
-    pub(crate) fn only_grows(&self) -> bool {
-        let counts = || self.rows.iter().map(|row| row.count_milli);
-        self.rows.len() > 2 && counts().is_sorted() && counts().next() < counts().next_back()
+    /// Whether the numbers rise, and fall only as a counter does when it restarts: rarely, and by more than half.
+    pub(crate) fn looks_cumulative(&self) -> bool {
+        let (mut rises, mut restarts) = (0, 0);
+        for [row, next] in self.rows.array_windows() {
+            if next.count_milli > row.count_milli {
+                rises += 1;
+            } else if next.count_milli < row.count_milli / 2 {
+                restarts += 1;
+            } else if next.count_milli < row.count_milli {
+                return false;
+            }
+        }
+        // Fewer rises can be chance.
+        rises >= 4 * restarts.max(1)
     }
 
     /// Replaces the values of a counter by its increases until the next row. A counter that falls has restarted.

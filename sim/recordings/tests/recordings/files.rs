@@ -306,12 +306,6 @@ fn rates_and_counters_are_told_by_their_names() {
         sum += requests;
     }
     writeln!(counter, "2025-06-16 20:00,{sum}").unwrap();
-    let opened = open(counter.as_bytes(), &Choices::default()).unwrap();
-    assert!(
-        opened.notes[0].contains("--numbers increases"),
-        "{:?}",
-        opened.notes
-    );
     let choices = Choices::default().with(Choice::Numbers(Meaning::Increases));
     assert_eq!(counts(counter.as_bytes(), &choices), HOURS);
 }

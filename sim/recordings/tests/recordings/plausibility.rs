@@ -164,6 +164,25 @@ fn the_first_column_is_not_always_the_time() {
 }
 
 #[test]
+fn a_counter_is_never_read_as_counts_without_asking_even_if_it_restarts() {
+    let named = |values: [u64; 6]| {
+        table("time,requests_total", 6, |n| {
+            let value = values[usize::try_from(n).unwrap()];
+            format!("{},{value}", START + 300 * n)
+        })
+    };
+    for values in [[100, 106, 115, 118, 124, 130], [100, 106, 115, 3, 9, 15]] {
+        let text = named(values);
+        let increases = answered(&text, "--numbers increases");
+        assert_eq!(requests(&increases)[..5], [6, 9, 3, 6, 6]);
+        assert_eq!(requests(&answered(&text, "--numbers counts")), values);
+    }
+    for values in [[100, 106, 115, 110, 124, 130], [9, 0, 7, 8, 0, 9], [5; 6]] {
+        assert_eq!(requests(&opened(&named(values))), values);
+    }
+}
+
+#[test]
 fn a_name_that_may_be_a_rate_is_never_read_as_counts_without_asking() {
     let named = |name: &str| {
         table(&format!("time,{name}"), 9, |n| {
@@ -176,13 +195,38 @@ fn a_name_that_may_be_a_rate_is_never_read_as_counts_without_asking() {
         "requests/s prod",
         "requests_per_second_avg",
         "request_rate",
+        "RequestsPerSecond",
+        "ReqPerSec_avg",
+        "requests_persec",
+        "req_s",
+        "job:http_requests:rate5m",
+        "rps1m",
+        "maxqps",
+        "Throughput",
         "sum(rate(http_requests_total[5m]))",
     ] {
         let text = named(name);
         assert_eq!(requests(&answered(&text, "--numbers rates"))[0], 180_000);
         assert_eq!(requests(&answered(&text, "--numbers counts"))[0], 600);
     }
-    for name in ["separate_requests", "GET /s/orders", "rate(cpu_seconds)"] {
+    for (name, in_five_minutes) in [
+        ("rpm_avg", 3_000),
+        ("request_rate_per_minute_avg", 3_000),
+        ("qpm", 3_000),
+        ("RequestsPerHour", 50),
+        ("kQPS", 180_000_000),
+    ] {
+        let rates = answered(&named(name), "--numbers rates");
+        assert_eq!(requests(&rates)[0], in_five_minutes, "{name}");
+    }
+    assert_eq!(requests(&opened(&named("Requests (k/s)")))[0], 180_000_000);
+    for name in [
+        "separate_requests",
+        "GET /s/orders",
+        "rate(cpu_seconds)",
+        "requests per node",
+        "perm_hits",
+    ] {
         assert_eq!(requests(&opened(&named(name)))[0], 600, "{name}");
     }
     let mut cores = Choices::default();
