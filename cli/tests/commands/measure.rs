@@ -117,6 +117,15 @@ fn a_limit_fails_if_a_run_never_recovers_unless_its_statistic_allows_for_that() 
     }
 }
 
+#[test]
+fn without_pre_vote_a_lost_majority_is_an_outage_and_no_violation() {
+    let line =
+        "run failover --cluster a:2,b:1/ping:20/fault:region --set /raft/pre_vote=false --seeds 2";
+    let result = quorate(&line.split(' ').collect::<Vec<_>>());
+    assert_eq!(result.code, Some(0), "{result:?}");
+    assert!(result.stdout.contains("never recovers"), "{result:?}");
+}
+
 /// Draws a comparison on a described cluster or on a scenario, with two values and a few other settings.
 fn generated(random: &mut Random) -> (Source, Setup) {
     let name = ["São Paulo", "Côte d'Ivoire", "1e3", "a..b $HOME", "東京"][random.index(5)];

@@ -36,7 +36,10 @@ pub(super) fn note_disturbance(env: &mut Environment, nodes: &Nodes) {
     } else {
         Disturbance::Lasting
     };
-    let is_unsteady = links.iter().any(|link| !link.state.is_cut())
+    // Without pre-vote, a correct node that reaches no majority raises its term at every timeout.
+    let may_campaign_alone = !scenario.raft.pre_vote && disturbance == Disturbance::Lasting;
+    let is_unsteady = may_campaign_alone
+        || links.iter().any(|link| !link.state.is_cut())
         || voters().any(|node| node.disk != scenario.disk);
     let consensus = &mut env.observer.consensus;
     consensus.disturbed(env.now, disturbance);
