@@ -32,14 +32,13 @@ test("a cluster recovers by itself from a sync of ten seconds", { skip }, async 
   await Promise.all([write(slow, "before"), write(slow, "before")]);
   await settle(nodes);
 
-  healthy.log = "";
   writeFileSync(hold, "");
   const [held, pause] = [write(slow, "held?copies=3&timeout=100"), sleep(10_000)];
   await sleep(1_000);
   // If it were applied later, it could undo what its client has done since on another node.
   const abandon = () => assert.rejects(write(slow, "abandoned", { signal: AbortSignal.timeout(500) }), /aborted/);
   await abandon();
-  await until(() => healthy.log.includes("lost the connection to node 1"));
+  await until(async () => (await ok(healthy, "GET /status")).peers.some(({ connected }) => !connected));
   await abandon();
   const queued = write(slow, "queued");
   await write(healthy, "meanwhile?copies=2&timeout=100");
