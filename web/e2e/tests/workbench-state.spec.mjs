@@ -264,11 +264,11 @@ test("entering the limit that a field already shows confirms it", async ({ bench
   await expect(bench.verdict).not.toContainText("first test a pod under load");
 });
 
-for (const { value, fact } of [
-  { value: 500, fact: "is limited to 500m" },
-  { value: 400, fact: "At 400m" },
+for (const { value, fact, tag } of [
+  { value: 500, fact: "is limited to 500m", tag: CI },
+  { value: 400, fact: "At 400m", tag: {} },
 ]) {
-  test(`a load test that showed ${value}m is entered below the headline`, async ({ bench, page }) => {
+  test(`a load test that showed ${value}m is entered below the headline`, tag, async ({ bench, page }) => {
     const field = "Most CPU that it used";
     const untested = deployment(500).replace(/, annotations: .*?}/, "");
     await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), untested) });

@@ -84,7 +84,8 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
     });
     // Returns the field if its text was refused. That text stays, so that the user can correct it.
     let commit = move || {
-        let input = element.get_untracked()?;
+        // A browser fires `change` when it removes an edited field, which its own edit can have caused.
+        let input = element.try_get_untracked().flatten()?;
         if !input.value().trim().is_empty() {
             let Some(typed) = number_field::read(&input, MAX_INPUT) else {
                 return Some(input);
